@@ -121,27 +121,33 @@ impl HttpClient {
             );
             https_builder_without_roots()
         });
-        HttpClient::with(connector, ServerConnector::default())
+        HttpClient::with_tls_and_connector(connector, ServerConnector::default())
     }
 
     /// Creates a client for a command that asks a node at this address. It reads the authorities of the system only if
     /// the address needs them. Without TLS, it follows a front end that redirects to a node.
-    pub fn for_command(url: &ServiceUrl) -> HttpClient {
+    pub fn for_cli_command(url: &ServiceUrl) -> HttpClient {
         match url.0.scheme_str() {
             Some("https") => HttpClient::new(),
             _ => HttpClient {
                 follows_open: true,
-                ..HttpClient::with(https_builder_without_roots(), ServerConnector::default())
+                ..HttpClient::with_tls_and_connector(
+                    https_builder_without_roots(),
+                    ServerConnector::default(),
+                )
             },
         }
     }
 
     /// Creates a client with its own authorities and certificate.
     pub fn with_tls(config: ClientConfig, connector: ServerConnector) -> HttpClient {
-        HttpClient::with(HttpsConnectorBuilder::new().with_tls_config(config), connector)
+        HttpClient::with_tls_and_connector(HttpsConnectorBuilder::new().with_tls_config(config), connector)
     }
 
-    fn with(tls: HttpsConnectorBuilder<WantsSchemes>, connector: ServerConnector) -> HttpClient {
+    fn with_tls_and_connector(
+        tls: HttpsConnectorBuilder<WantsSchemes>,
+        connector: ServerConnector,
+    ) -> HttpClient {
         let mut builder = Client::builder(TokioExecutor::new());
         builder.pool_idle_timeout(HTTP_IDLE_CONNECTION_TIMEOUT).pool_timer(TokioTimer::new());
         HttpClient {
@@ -217,7 +223,7 @@ impl HttpClient {
     }
 
     /// Returns whether the address has no TLS, and its port has. The caller limits the time.
-    pub async fn lacks_tls(&self, url: &ServiceUrl) -> bool {
+    pub async fn is_plain_url_on_tls_port(&self, url: &ServiceUrl) -> bool {
         let secure =
             format!("https://{}:{}/", url.0.host().unwrap_or_default(), url.0.port_u16().unwrap_or(80));
         let request = Request::head(secure).body(Full::default());
@@ -391,7 +397,7 @@ mod tests {
             let node = service(vec!["HTTP/1.1 204 No Content\r\n\r\n".to_owned()]).url;
             let moved = format!("HTTP/1.1 302 Found\r\nLocation: {node}\r\nContent-Length: 0\r\n\r\n");
             let front = service(vec![moved]).url;
-            let client = if is_command { HttpClient::for_command(&front) } else { HttpClient::new() };
+            let client = if is_command { HttpClient::for_cli_command(&front) } else { HttpClient::new() };
             let answer = client.send(Method::GET, &front, &HeaderMap::new(), Bytes::new()).await;
             assert_eq!(answer.ok().map(|answer| answer.status().as_u16()), is_command.then_some(204));
         }

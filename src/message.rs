@@ -314,7 +314,7 @@ impl Message {
     }
 
     /// Creates the message in which a backlog has the encoded row of a sink, since `now`.
-    pub(crate) fn of_row(row: Bytes, now: Instant) -> Message {
+    pub(crate) fn from_sink_row(row: Bytes, now: Instant) -> Message {
         Message {
             topic: SmolStr::new_static("row"),
             payload: row,
@@ -348,7 +348,7 @@ impl Message {
 
     /// Returns whether this message can serve as the outline with this topic and time.
     #[inline]
-    pub(crate) fn is_outline(&self, topic: Topic<'_>, taken_at: Instant) -> bool {
+    pub(crate) fn matches_topic_and_time(&self, topic: Topic<'_>, taken_at: Instant) -> bool {
         self.payload.is_empty() && self.taken_at == Some(taken_at) && self.topic == topic.as_str()
     }
 

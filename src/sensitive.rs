@@ -96,7 +96,7 @@ impl Sensitive {
 
     /// Returns a name that a person has typed, with `(credential)` in place of each word that has an API token, an invitation or a JWT.
     pub fn without_credentials(&self) -> String {
-        self.without(|_| false)
+        self.redacted_where(|_| false)
     }
 
     /// Like [`Sensitive::without_credentials`], and also for words that look like a generated cookie or that `is_secret` accepts.
@@ -108,10 +108,10 @@ impl Sensitive {
                     .into_iter()
                     .all(|is| word.matches(is).count() >= 6)
         };
-        self.without(|word| is_cookie(word) || is_secret(word))
+        self.redacted_where(|word| is_cookie(word) || is_secret(word))
     }
 
-    fn without(&self, is_secret: impl Fn(&str) -> bool) -> String {
+    fn redacted_where(&self, is_secret: impl Fn(&str) -> bool) -> String {
         let is_credential = |word: &str| {
             SECRET_TOKEN_PREFIXES
                 .iter()

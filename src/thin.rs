@@ -9,24 +9,24 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The stable sorts of a slice.
 pub trait SmallCodeSort<T> {
     /// Like [`slice::sort_by`].
-    fn thin_sort_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
+    fn small_code_sort_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
 
     /// Like [`slice::sort_by_key`].
-    fn thin_sort_by_key<K: Ord>(&mut self, mut key: impl FnMut(&T) -> K) {
-        self.thin_sort_by(|one, other| key(one).cmp(&key(other)));
+    fn small_code_sort_by_key<K: Ord>(&mut self, mut key: impl FnMut(&T) -> K) {
+        self.small_code_sort_by(|one, other| key(one).cmp(&key(other)));
     }
 
     /// Like [`slice::sort`].
-    fn thin_sort(&mut self)
+    fn small_code_sort(&mut self)
     where
         T: Ord,
     {
-        self.thin_sort_by(T::cmp);
+        self.small_code_sort_by(T::cmp);
     }
 }
 
 impl<T> SmallCodeSort<T> for [T] {
-    fn thin_sort_by(&mut self, mut compare: impl FnMut(&T, &T) -> Ordering) {
+    fn small_code_sort_by(&mut self, mut compare: impl FnMut(&T, &T) -> Ordering) {
         let order = sorted_indices(self.len(), &mut |one, other| compare(&self[one], &self[other]));
         permute(order, &mut |one, other| self.swap(one, other));
     }
@@ -94,7 +94,7 @@ mod tests {
                 let mut standard = thin.clone();
                 assert_eq!(thin.iter().copied().collect_map(), standard.iter().copied().collect());
                 assert_eq!(thin.iter().collect_set(), standard.iter().collect());
-                thin.thin_sort_by_key(|(key, _)| *key);
+                thin.small_code_sort_by_key(|(key, _)| *key);
                 standard.sort_by_key(|(key, _)| *key);
                 assert_eq!(thin, standard);
             }

@@ -22,7 +22,7 @@ pub(crate) enum Unit {
 
 impl Unit {
     /// Returns the names of the units with their factors, largest first.
-    fn scale(self) -> &'static [(&'static str, u64)] {
+    fn suffixes_with_factors(self) -> &'static [(&'static str, u64)] {
         match self {
             Unit::Count => &[("", 1)],
             Unit::Bytes => &[("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10), ("", 1)],
@@ -31,7 +31,7 @@ impl Unit {
     }
 
     /// Returns a description of the format.
-    pub(crate) fn hint(self) -> &'static str {
+    pub(crate) fn expected_format_hint(self) -> &'static str {
         match self {
             Unit::Count => "a whole number, such as 1000",
             Unit::Bytes => "a size, such as 65536, 64KiB, 1.5GiB or 10GB",
@@ -54,7 +54,7 @@ impl Unit {
         if value == UNLIMITED as u64 && !matches!(self, Unit::Millis) {
             return "unlimited".to_owned();
         }
-        let scale = self.scale();
+        let scale = self.suffixes_with_factors();
         let exact = scale.iter().find(|(_, factor)| value >= *factor && value.is_multiple_of(*factor));
         let (name, factor) = exact.unwrap_or(&scale[scale.len() - 1]);
         format!("{}{name}", value / factor)
@@ -126,7 +126,7 @@ pub(crate) struct ConfigDuration(pub Duration);
 
 impl ConfigDuration {
     /// Returns the duration that a table has in `key`, or as a number in `key` with the suffix `_secs`.
-    pub(crate) fn or_secs(
+    pub(crate) fn span_or_secs_key(
         key: &str,
         span: Option<ConfigDuration>,
         secs: Option<u64>,
@@ -157,7 +157,7 @@ impl Visitor<'_> for Unit {
     type Value = u64;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.hint())
+        f.write_str(self.expected_format_hint())
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<u64, E> {

@@ -95,13 +95,13 @@ impl Interval {
     }
 
     /// Returns whether `dot` is live. `dot` must be in the part with the exact rule.
-    pub(crate) fn lists(&self, dot: u64) -> bool {
+    pub(crate) fn lists_as_live(&self, dot: u64) -> bool {
         self.kept.as_ref().is_some_and(|kept| kept.contains(dot))
             || self.added.binary_search_by_key(&dot, |(added, _)| *added).is_ok()
     }
 
     /// Returns the approximate size in memory and on the wire, in bytes.
-    pub(crate) fn weight(&self) -> usize {
+    pub(crate) fn estimated_bytes(&self) -> usize {
         let added: usize = self.added.iter().map(|(_, element)| estimated_element_bytes(element)).sum();
         200 + self.removed.written_len()
             + self.kept.as_ref().map_or(0, |kept| kept.len() as usize / 4)

@@ -57,7 +57,7 @@ impl Entry {
     }
 
     /// Encodes this entry for the lane of an incarnation other than its writer.
-    pub(crate) fn adopted(&self, writer: &IncarnationId) -> Element {
+    pub(crate) fn encode_as_adopted(&self, writer: &IncarnationId) -> Element {
         let flags = if self.is_tombstone { ENTRY_FLAG_TOMBSTONE } else { 0 };
         Entry::write_parts(self.key(), flags, self.body(), self.stamp, Some(writer))
     }

@@ -164,11 +164,13 @@ impl Lane {
 
     /// Returns the frontier from which a peer is to continue, and the dot up to which this copy has all elements.
     pub fn wanted_from(&self) -> (Frontier, u64) {
-        self.staged.as_ref().map_or_else(|| self.base(), |staged| (staged.frontier, staged.held))
+        self.staged
+            .as_ref()
+            .map_or_else(|| self.committed_frontier(), |staged| (staged.frontier, staged.held))
     }
 
     /// Like [`wanted_from`](Lane::wanted_from), without the pieces of an unfinished transfer.
-    fn base(&self) -> (Frontier, u64) {
+    fn committed_frontier(&self) -> (Frontier, u64) {
         match self.doubt {
             None => (Frontier::complete(self.seq), self.seq),
             Some(LaneDivergence::Dots) => (Frontier::START, self.seq),
@@ -208,7 +210,7 @@ impl Lane {
         if self.seq < from.version || Frontier::complete(self.seq) == from {
             return None;
         }
-        let (from, removed) = self.start(from, max_bytes / 2);
+        let (from, removed) = self.delta_starting_point(from, max_bytes / 2);
         let held = held.min(self.seq).max(from.covered);
         let mut budget = max_bytes.saturating_sub(removed.written_len());
         let mut covered = from.covered;
@@ -246,7 +248,7 @@ impl Lane {
 
     /// Returns the frontier at or before `from` at which this copy can start, and the removes since. A list of more
     /// than `max_bytes` is not worth sending, because the bitmap of all live dots is smaller.
-    fn start(&self, from: Frontier, max_bytes: usize) -> (Frontier, DotList) {
+    fn delta_starting_point(&self, from: Frontier, max_bytes: usize) -> (Frontier, DotList) {
         if let Some(boundary) = self.history.boundary_at_or_below(from.version) {
             let covered = from.covered.min(boundary);
             let removed = self.history.removed_since(boundary).filter(|dot| *dot <= covered).collect();
@@ -269,7 +271,7 @@ impl Lane {
             if interval.to.version < self.seq || (interval.to.version == self.seq && self.doubt.is_none()) {
                 return Outcome::Duplicate;
             }
-            let (frontier, held) = self.base();
+            let (frontier, held) = self.committed_frontier();
             if !interval.fits(frontier, held) {
                 return Outcome::Gap;
             }

@@ -200,11 +200,11 @@ impl LinkGraph {
         incarnation_id: &IncarnationId,
         now: Instant,
     ) -> impl Iterator<Item = &IncarnationId> {
-        self.named(incarnation_id).filter(move |peer| self.fresh(peer, now).is_some())
+        self.peers_reporting(incarnation_id).filter(move |peer| self.fresh_report(peer, now).is_some())
     }
 
     /// Returns the linked peers that have named the incarnation, even if long ago.
-    fn named(&self, incarnation_id: &IncarnationId) -> impl Iterator<Item = &IncarnationId> {
+    fn peers_reporting(&self, incarnation_id: &IncarnationId) -> impl Iterator<Item = &IncarnationId> {
         self.named_by.get(incarnation_id).into_iter().flatten()
     }
 
@@ -221,9 +221,9 @@ impl LinkGraph {
             return None;
         }
         let through = self
-            .named(destination)
+            .peers_reporting(destination)
             .filter(|peer| self.answers(peer, now) && self.passes_on(peer, destination, now));
-        through.min_by_key(|peer| self.rank(destination, peer))
+        through.min_by_key(|peer| self.relay_rank(destination, peer))
     }
 
     /// Returns the `wanted` incarnations that linked peers reach, whether or not they are linked themselves, each with
@@ -243,7 +243,7 @@ impl LinkGraph {
             }
         }
         let ranked = |(destination, mut peers): (&IncarnationId, Vec<&IncarnationId>)| {
-            peers.sort_by_cached_key(|peer| self.rank(destination, peer));
+            peers.sort_by_cached_key(|peer| self.relay_rank(destination, peer));
             (destination.clone(), peers.into_iter().map(|peer| peer.name.clone()).collect())
         };
         relays.into_iter().map(ranked).collect()
@@ -251,7 +251,7 @@ impl LinkGraph {
 
     /// Ranks the peers between this node and `destination` (rendezvous hashing). The peer with the lowest number comes
     /// first.
-    fn rank(&self, destination: &IncarnationId, peer: &IncarnationId) -> u64 {
+    fn relay_rank(&self, destination: &IncarnationId, peer: &IncarnationId) -> u64 {
         let ends = name_hash(&self.me) ^ name_hash(destination);
         mix_bits(ends.wrapping_add(mix_bits(name_hash(peer))))
     }
@@ -263,17 +263,18 @@ impl LinkGraph {
 
     /// Returns whether a peer other than `incarnation_id` itself reports a link to it that works both ways.
     pub fn is_seen_by_others(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
-        let mut others =
-            self.named(incarnation_id).filter(|peer| *peer != incarnation_id && self.answers(peer, now));
+        let mut others = self
+            .peers_reporting(incarnation_id)
+            .filter(|peer| *peer != incarnation_id && self.answers(peer, now));
         others.any(|peer| self.passes_on(peer, incarnation_id, now))
     }
 
     /// Returns what decides to which peers this node passes on the changes of `owner`, a linked peer.
     pub fn change_relay(&self, owner: &IncarnationId, now: Instant) -> ChangeRelay<'_> {
-        ChangeRelay { graph: self, owner: self.fresh(owner, now), owner_id: id(owner), now }
+        ChangeRelay { graph: self, owner: self.fresh_report(owner, now), owner_id: id(owner), now }
     }
 
-    fn fresh(&self, peer: &IncarnationId, now: Instant) -> Option<&PeerLinksReport> {
+    fn fresh_report(&self, peer: &IncarnationId, now: Instant) -> Option<&PeerLinksReport> {
         let report = self.reports.get(peer)?;
         let is_fresh = match self.quiet.contains(peer) {
             true => self.pongs.contains_key(peer),
@@ -283,7 +284,7 @@ impl LinkGraph {
     }
 
     fn report_of(&self, peer: &IncarnationId, now: Instant) -> Option<&BTreeMap<IncarnationId, bool>> {
-        Some(&self.fresh(peer, now)?.links)
+        Some(&self.fresh_report(peer, now)?.links)
     }
 }
 
@@ -302,7 +303,7 @@ impl ChangeRelay<'_> {
     /// another chosen node, so that the work is shared. If the reports do not tell, the answer is yes: a superfluous
     /// delta is cheap.
     pub fn passes_on_to(self, peer: &IncarnationId) -> bool {
-        let Some(peer) = self.graph.fresh(peer, self.now) else { return true };
+        let Some(peer) = self.graph.fresh_report(peer, self.now) else { return true };
         if peer.ids.binary_search(&self.owner_id).is_ok() {
             return false;
         }

@@ -70,7 +70,7 @@ impl Mesh {
 
 /// Returns the nodes that `me` links to in the grid of itself and `others`.
 pub fn neighbours(me: &NodeName, others: &BTreeSet<&NodeName>) -> BTreeSet<NodeName> {
-    let grid = MeshGridSize::of(others.len() + 1);
+    let grid = MeshGridSize::for_node_count(others.len() + 1);
     let mine = grid.position(me);
     let mut taken = vec![false; grid.rows as usize * grid.columns as usize];
     let mut is_taken = |position: MeshGridPosition, take: bool| {
@@ -109,7 +109,7 @@ struct MeshGridPosition {
 }
 
 impl MeshGridSize {
-    fn of(nodes: usize) -> MeshGridSize {
+    fn for_node_count(nodes: usize) -> MeshGridSize {
         let crossings = (nodes / NODES_PER_MESH_GRID_CELL).max(1) as u32;
         let rows = crossings.isqrt();
         MeshGridSize { rows, columns: if crossings >= rows * (rows + 1) { rows + 1 } else { rows } }

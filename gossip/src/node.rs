@@ -201,7 +201,7 @@ impl Node {
     ///
     /// # Panics
     /// If there are more than 256 sets, or if [`tombstone_ttl`](Config::tombstone_ttl) does not exceed
-    /// [`forget_after`](Config::forget_after).
+    /// [`silent_member_route_expiry`](Config::silent_member_route_expiry).
     pub fn new(config: Config, me: IncarnationId, sets: &[SetSpec], now: Instant) -> Node {
         assert!(config.outlives_absence(), "tombstone_ttl must exceed forget_after");
         let make_set = |(index, spec): (usize, &SetSpec)| {
@@ -275,7 +275,7 @@ impl Node {
     /// If there is no such set.
     pub fn insert(&mut self, set: SetId, key: &[u8], value: &[u8], now: Instant) -> u64 {
         let seq = self.sets[usize::from(set.0)].insert(key, value);
-        self.wrote(set, seq, now);
+        self.handle_local_write(set, seq, now);
         seq
     }
 
@@ -286,15 +286,15 @@ impl Node {
     /// If there is no such set.
     pub fn remove(&mut self, set: SetId, key: &[u8], now: Instant) -> Option<u64> {
         let seq = self.sets[usize::from(set.0)].remove(key)?;
-        self.wrote(set, seq, now);
+        self.handle_local_write(set, seq, now);
         Some(seq)
     }
 
-    fn wrote(&mut self, set: SetId, seq: u64, now: Instant) {
+    fn handle_local_write(&mut self, set: SetId, seq: u64, now: Instant) {
         if !self.links.is_empty() && self.paths.is_awaited(set) {
             self.settlement[usize::from(set.0)].sample(seq, now);
         }
-        self.offer_own(set, now);
+        self.push_own_change(set, now);
     }
 
     /// Requests an [`Event::Settled`]. It comes once every live member that can be reached has applied `seq` of this
@@ -303,8 +303,8 @@ impl Node {
     /// # Panics
     /// If there is no such set.
     pub fn await_settled(&mut self, set: SetId, seq: u64, now: Instant) {
-        if self.waits_afar(set) {
-            self.ask_far(set, seq, false);
+        if self.waits_for_other_sites(set) {
+            self.request_cross_site_acks(set, seq, false);
         }
         if self.settlement[usize::from(set.0)].await_settled(seq, now) {
             self.settle(set, now);
@@ -346,7 +346,7 @@ impl Node {
         self.revoked.remove_name(&old.name);
         self.restart_asked = false;
         self.started = now;
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         self.graph = Node::new_graph(&self.config, &self.me);
         self.beat_state = BeatState::default();
         self.outbox.clear();
@@ -386,7 +386,7 @@ impl Node {
         }
         // One link replaces another here, so no member becomes unreachable in between.
         self.cut_link(&peer, now);
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         match told {
             Some(_) => self.graph.handle_quiet_link(&peer),
             None => {
@@ -416,10 +416,10 @@ impl Node {
         self.merge_digest(&peer, &hello, now);
         self.begin_pushes(&peer, &hello, now);
         match self.is_quiet(&peer) {
-            true => self.greet_quietly(&peer, now),
+            true => self.greet_on_quiet_link(&peer, now),
             false => self.greet(&peer, now),
         }
-        self.complete_greeting(&peer, &hello);
+        self.request_lanes_not_in_hello(&peer, &hello);
         true
     }
 
@@ -439,7 +439,7 @@ impl Node {
         self.outbox.retain(|(to, _)| to != peer);
         self.graph.handle_link_down(peer);
         self.has_periodic_links = self.links.values().any(|link| link.told.is_none());
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         if let Some(member) = self.members.get_mut(peer) {
             member.unlinked_at = Some(now);
         }
@@ -456,7 +456,7 @@ impl Node {
         message: Message,
         now: Instant,
     ) -> Result<(), MessageError> {
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         let handled = match message {
             _ if !self.links.contains_key(from) => Err(MessageError::NotLinked(from.clone())),
             Message::Delta(delta) => self.handle_delta(from, delta, now),
@@ -482,7 +482,7 @@ impl Node {
             return;
         }
         if !self.graph.answers(peer, now) {
-            self.stir(now);
+            self.resume_periodic_reviews(now);
         }
         self.graph.handle_pong(peer, now);
         self.note_silent(peer, false);
@@ -495,7 +495,7 @@ impl Node {
     /// Does periodic work. Call it when [`poll_timeout`](Node::poll_timeout) says so; earlier or later calls do no
     /// harm.
     pub fn handle_tick(&mut self, now: Instant) {
-        self.note_pause(now);
+        self.handle_process_stall(now);
         if self.next_flush.is_some_and(|at| at <= now) {
             self.flush(now);
         }
@@ -504,7 +504,7 @@ impl Node {
             self.review(now);
             self.review_links(now);
             self.review_wan_links();
-            self.review_far(now);
+            self.request_tombstone_acks(now);
             self.review_paths(now);
         }
         if self.next_digest <= now {
@@ -520,7 +520,7 @@ impl Node {
 
     /// Handles a pause in which this process did not run, as on an overloaded machine. Messages of other nodes wait in
     /// its sockets meanwhile. Until they have been read, silence does not mean that a node is dead.
-    fn note_pause(&mut self, now: Instant) {
+    fn handle_process_stall(&mut self, now: Instant) {
         let (ran, due) = self.last_tick;
         let pause = now.saturating_duration_since(ran.max(due));
         if pause > TICK_STALL_THRESHOLD {
@@ -550,7 +550,8 @@ impl Node {
     fn next_deadline(&self) -> Option<Instant> {
         let settling = self.settlement.iter().filter_map(SetChangeAckTracker::next_check);
         let repairs = self.repairs.values().map(|repair| repair.due);
-        let other = self.next_flush.into_iter().chain(self.next_upkeep()).chain(self.next_turn());
+        let other =
+            self.next_flush.into_iter().chain(self.next_upkeep()).chain(self.next_withdrawal_step_at());
         settling.chain(repairs).chain(other).min()
     }
 
@@ -560,12 +561,14 @@ impl Node {
         while let Some((peer, outgoing)) = self.outbox.pop_front() {
             let message = match outgoing {
                 PendingMessage::Push(set, incarnation_id) => self.make_push(&peer, set, incarnation_id),
-                PendingMessage::Answer(set, incarnation_id) => self.make_answer(&peer, set, incarnation_id),
+                PendingMessage::Answer(set, incarnation_id) => {
+                    self.make_pull_answer(&peer, set, incarnation_id)
+                }
                 PendingMessage::Ack(set, incarnation_id) => self.make_ack(&peer, set, incarnation_id),
                 PendingMessage::Message(message) => Some(message),
             };
             if let Some(message) = message {
-                self.note_told(&peer, &message);
+                self.note_lane_progress_sent(&peer, &message);
                 self.counters.delta_sent += u64::from(matches!(message, Message::Delta(_)));
                 return Some((peer, message));
             }
@@ -584,7 +587,7 @@ impl Node {
 
     /// Asks the application to begin a new lane, once. Other nodes accept neither this incarnation any more nor any up
     /// to `after`.
-    fn ask_restart(&mut self, reason: RestartReason, after: Incarnation) {
+    fn request_new_incarnation(&mut self, reason: RestartReason, after: Incarnation) {
         if !std::mem::replace(&mut self.restart_asked, true) {
             let known = self.incarnations(&self.me.name).last().map(|(newest, _)| newest.incarnation);
             let after = known.max(Some(after)).unwrap_or(after).max(self.me.incarnation);

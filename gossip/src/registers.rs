@@ -189,7 +189,7 @@ impl StampedSetIndex {
 
     /// Returns the latest entry of a key, which may be a tombstone.
     pub fn latest(&self, set: &ReplicatedSet, key: &[u8]) -> Option<Winner> {
-        self.best(set, self.hash(key), key)?.winner()
+        self.winning_entry(set, self.hash(key), key)?.winner()
     }
 
     /// Returns the value that counts for a key.
@@ -207,7 +207,7 @@ impl StampedSetIndex {
         // other entries.
         let in_lanes = set.lanes().flat_map(move |(owner, lane)| {
             let slot = self.slot_of(set, owner);
-            lane.all_counting().filter_map(move |(dot, element)| Some((slot?, dot, element)))
+            lane.visible_elements().filter_map(move |(dot, element)| Some((slot?, dot, element)))
         });
         let orphans =
             self.orphans.iter().map(|(number, orphan)| (ORPHAN_ENTRIES_SLOT, *number, &orphan.element));
@@ -220,8 +220,10 @@ impl StampedSetIndex {
                 self.locations.iter_hash(spread(location.hash)).filter(|other| other.hash == location.hash);
             let is_alone = locations.all(|other| *other == location);
             let wins = is_alone
-                || self.best(set, location.hash, element.key()).is_some_and(|best| best.location == location);
-            if wins { self.version(set, location)?.winner().filter(Winner::is_value) } else { None }
+                || self
+                    .winning_entry(set, location.hash, element.key())
+                    .is_some_and(|best| best.location == location);
+            if wins { self.ranked_entry_at(set, location)?.winner().filter(Winner::is_value) } else { None }
         })
     }
 
@@ -237,30 +239,34 @@ impl StampedSetIndex {
         self.key.key_hash(key) as u32
     }
 
-    fn version<'a>(&'a self, set: &'a ReplicatedSet, location: EntryLocation) -> Option<RankedEntry<'a>> {
+    fn ranked_entry_at<'a>(
+        &'a self,
+        set: &'a ReplicatedSet,
+        location: EntryLocation,
+    ) -> Option<RankedEntry<'a>> {
         match location.slot {
             ORPHAN_ENTRIES_SLOT => RankedEntry::of_orphan(location, self.orphans.get(&location.dot)?),
             OWN_LANE_SLOT => RankedEntry::in_lane(location, set.me(), set.own().element(location.dot)?),
             copy => {
                 let owner = self.slots.get((copy - FIRST_LANE_COPY_SLOT) as usize)?.as_ref()?;
-                RankedEntry::in_lane(location, owner, set.lane(owner)?.counting(location.dot)?)
+                RankedEntry::in_lane(location, owner, set.lane(owner)?.visible_element(location.dot)?)
             }
         }
     }
 
-    fn versions<'a>(
+    fn ranked_entries_of_key<'a>(
         &'a self,
         set: &'a ReplicatedSet,
         hash: u32,
         key: &[u8],
     ) -> impl Iterator<Item = RankedEntry<'a>> {
         let locations = self.locations.iter_hash(spread(hash)).filter(move |location| location.hash == hash);
-        let versions = locations.filter_map(move |location| self.version(set, *location));
+        let versions = locations.filter_map(move |location| self.ranked_entry_at(set, *location));
         versions.filter(move |version| version.element.key() == key)
     }
 
-    fn best<'a>(&'a self, set: &'a ReplicatedSet, hash: u32, key: &[u8]) -> Option<RankedEntry<'a>> {
-        self.versions(set, hash, key).max_by(|one, other| one.rank().cmp(&other.rank()))
+    fn winning_entry<'a>(&'a self, set: &'a ReplicatedSet, hash: u32, key: &[u8]) -> Option<RankedEntry<'a>> {
+        self.ranked_entries_of_key(set, hash, key).max_by(|one, other| one.rank().cmp(&other.rank()))
     }
 
     // ---- Others' lanes ----
@@ -285,7 +291,8 @@ impl StampedSetIndex {
                 continue;
             }
             let Some(gone) = RankedEntry::in_lane(location, incarnation_id, element) else { continue };
-            let beaten = self.best(set, hash, element.key()).is_some_and(|best| best.rank() > gone.rank());
+            let beaten =
+                self.winning_entry(set, hash, element.key()).is_some_and(|best| best.rank() > gone.rank());
             if !beaten && let Some(winner) = gone.winner() {
                 let known = dethroned.entry(element.key()).or_insert_with(|| winner.clone());
                 if known.entry.stamp() < winner.entry.stamp() {
@@ -299,14 +306,14 @@ impl StampedSetIndex {
             let (key, hash) = (element.key(), self.hash(element.key()));
             let before = match dethroned.remove(key) {
                 Some(winner) => Some(winner),
-                None => self.best(set, hash, key).and_then(|best| best.winner()),
+                None => self.winning_entry(set, hash, key).and_then(|best| best.winner()),
             };
             self.put(EntryLocation { hash, slot, dot: *dot });
             let after = self.update_winner(set, hash, key, prune_at);
             self.report_change(before, after, sink);
         }
         for (key, before) in dethroned {
-            let after = self.best(set, self.hash(key), key).and_then(|best| best.winner());
+            let after = self.winning_entry(set, self.hash(key), key).and_then(|best| best.winner());
             self.report_change(Some(before), after, sink);
         }
     }
@@ -326,7 +333,7 @@ impl StampedSetIndex {
             let location = EntryLocation { hash, slot, dot };
             self.take(location);
             let Some(gone) = RankedEntry::in_lane(location, incarnation_id, &element) else { continue };
-            let rest = self.best(set, hash, element.key());
+            let rest = self.winning_entry(set, hash, element.key());
             if let Some(rest) = rest.as_ref().filter(|rest| rest.write() >= gone.write()) {
                 // An own entry that has lost only to the same write in this lane is the last one now.
                 let location = rest.location;
@@ -338,7 +345,7 @@ impl StampedSetIndex {
             match self.policy {
                 Orphans::Adopted => {
                     let writer = gone.header.writer(incarnation_id);
-                    self.orphan(
+                    self.add_orphan(
                         hash,
                         OrphanedEntry { element, writer, lane: incarnation_id.clone(), since: now },
                     );
@@ -381,8 +388,9 @@ impl StampedSetIndex {
     ) -> (u64, Option<Winner>) {
         let key = element.key();
         let hash = self.hash(key);
-        let before = self.best(set, hash, key).and_then(|best| best.winner());
-        let own = self.versions(set, hash, key).find(|version| version.location.slot == OWN_LANE_SLOT);
+        let before = self.winning_entry(set, hash, key).and_then(|best| best.winner());
+        let own =
+            self.ranked_entries_of_key(set, hash, key).find(|version| version.location.slot == OWN_LANE_SLOT);
         let superseded = own.map(|own| (own.location, own.header.is_tombstone));
         if let Some((location, is_tombstone)) = superseded {
             self.take(location);
@@ -401,18 +409,18 @@ impl StampedSetIndex {
     fn erase(&mut self, set: &mut ReplicatedSet, dot: u64, sink: WinnerCallback<'_>) -> bool {
         let Some(element) = set.own().element(dot).cloned() else { return false };
         let (key, hash) = (element.key(), self.hash(element.key()));
-        let before = self.best(set, hash, key).and_then(|best| best.winner());
+        let before = self.winning_entry(set, hash, key).and_then(|best| best.winner());
         self.take(EntryLocation { hash, slot: OWN_LANE_SLOT, dot });
         self.tombstones.removed(EntryHeader::read(&element).is_some_and(|header| header.is_tombstone));
         set.erase(dot);
-        let after = self.best(set, hash, key).and_then(|best| best.winner());
+        let after = self.winning_entry(set, hash, key).and_then(|best| best.winner());
         self.report_change(before, after, sink);
         true
     }
 
     /// Returns whether the winner of a key is a value in the own lane.
     pub fn holds(&self, set: &ReplicatedSet, key: &[u8]) -> bool {
-        let best = self.best(set, self.hash(key), key);
+        let best = self.winning_entry(set, self.hash(key), key);
         best.is_some_and(|best| best.location.slot == OWN_LANE_SLOT && !best.header.is_tombstone)
     }
 
@@ -433,7 +441,7 @@ impl StampedSetIndex {
                 self.known_losers.remove(&dot);
                 continue;
             };
-            let best = self.best(set, self.hash(element.key()), element.key());
+            let best = self.winning_entry(set, self.hash(element.key()), element.key());
             let may_go = best.is_none_or(|best| {
                 best.location.slot == OWN_LANE_SLOT
                     || best.owner.is_some_and(|owner| is_everywhere(owner, best.location.dot))
@@ -464,7 +472,7 @@ impl StampedSetIndex {
         for (due, dot) in std::mem::take(&mut self.losers) {
             let Some(dot) = renumbered.get(&dot).copied() else { continue };
             let Some(element) = set.own().element(dot) else { continue };
-            let best = self.best(set, self.hash(element.key()), element.key());
+            let best = self.winning_entry(set, self.hash(element.key()), element.key());
             if best.is_some_and(|best| best.location.slot != OWN_LANE_SLOT) && self.known_losers.insert(dot) {
                 self.losers.push_back((due, dot));
             }
@@ -499,10 +507,10 @@ impl StampedSetIndex {
         key: &[u8],
         prune_at: Instant,
     ) -> Option<Winner> {
-        let best = self.best(set, hash, key)?;
+        let best = self.winning_entry(set, hash, key)?;
         let (location, winner) = (best.location, best.winner());
         let beaten: Vec<EntryLocation> = self
-            .versions(set, hash, key)
+            .ranked_entries_of_key(set, hash, key)
             .map(|version| version.location)
             .filter(|other| *other != location)
             .collect();

@@ -129,7 +129,7 @@ impl ReplicatedSet {
 
     /// Returns the copy of another incarnation's lane, and creates an empty one if there is none. Copies are changed by
     /// merging only.
-    pub(crate) fn copy_mut(&mut self, incarnation_id: &IncarnationId) -> Option<&mut Lane> {
+    pub(crate) fn get_or_create_lane_copy(&mut self, incarnation_id: &IncarnationId) -> Option<&mut Lane> {
         if *incarnation_id == self.me {
             return None;
         }
@@ -181,7 +181,7 @@ impl ReplicatedSet {
 
     /// Applies a delta of another incarnation's lane.
     pub fn merge_delta(&mut self, delta: &Delta) -> Outcome {
-        match self.copy_mut(&delta.replica) {
+        match self.get_or_create_lane_copy(&delta.replica) {
             Some(lane) => lane.apply(&delta.interval),
             None => Outcome::Duplicate,
         }
@@ -226,7 +226,7 @@ impl CvRDT for ReplicatedSet {
     /// Takes the newer copy of each lane. No copy of the own lane is newer than the lane itself.
     fn merge(&mut self, other: ReplicatedSet) {
         for (incarnation_id, theirs) in other.lanes {
-            if let Some(ours) = self.copy_mut(&incarnation_id)
+            if let Some(ours) = self.get_or_create_lane_copy(&incarnation_id)
                 && ours.head().seq < theirs.head().seq
             {
                 *ours = theirs;

@@ -259,7 +259,7 @@ impl Acl {
         let action = TopicActionSet::read(qos);
         let end = self.end_of_denials(self.first_allow(subject, action, filter.as_str(), Some(filter)));
         self.check_covering_denials(subject, action, filter.as_str(), Some(filter), end)?;
-        let denies = self.roots(subject, action, |roots| roots.denies);
+        let denies = self.applicable_rule_roots(subject, action, |roots| roots.denies);
         match self.index.overlapping_denial(&denies, subject, filter, end, looks_max) {
             Some(AclLineNumber::NONE) => Ok(()),
             Some(AclLineNumber(line)) => Err(AclRefusal::Denied(line)),
@@ -294,14 +294,14 @@ impl Acl {
         wanted: &str,
         subscription: Option<&TopicFilter>,
     ) -> AclLineNumber {
-        let allows = self.roots(subject, action, |roots| roots.allows);
+        let allows = self.applicable_rule_roots(subject, action, |roots| roots.allows);
         let covering = self.index.covering_allow(&allows, subject, action, wanted);
         let Some(filter) = subscription else { return covering };
         let exact = self.index.exact_allow(&allows, filter);
         if exact >= covering {
             return covering;
         }
-        let denies = self.roots(subject, action, |roots| roots.denies);
+        let denies = self.applicable_rule_roots(subject, action, |roots| roots.denies);
         let denial = self.index.covering_denial(&denies, subject, emqx_filter_as_topic(filter).as_str());
         if denial < self.end_of_denials(exact) { covering } else { exact }
     }
@@ -323,7 +323,7 @@ impl Acl {
         subscription: Option<&TopicFilter>,
         end: AclLineNumber,
     ) -> Result<(), AclRefusal> {
-        let denies = self.roots(subject, action, |roots| roots.denies);
+        let denies = self.applicable_rule_roots(subject, action, |roots| roots.denies);
         let denial = self.index.covering_denial(&denies, subject, wanted);
         if denial < end {
             let sets =
@@ -342,7 +342,7 @@ impl Acl {
     }
 
     /// Returns the roots of the rules that apply to an action of a client.
-    fn roots(
+    fn applicable_rule_roots(
         &self,
         subject: AclSubject<'_>,
         action: TopicActionSet,

@@ -91,7 +91,7 @@ impl AuthnCallout {
             None => {}
         }
         let Some(place) = self.service.enter(credentials.peer, waiting_max) else {
-            return Some(AccessVerdict::Denied(self.no_turn()));
+            return Some(AccessVerdict::Denied(self.queue_wait_denial()));
         };
         if !self.service.may_ask(now) {
             return Some(AccessVerdict::Denied(ConnectDenial::NoService));
@@ -113,7 +113,7 @@ impl AuthnCallout {
     }
 
     /// Returns the reason for a client that does not get its turn.
-    fn no_turn(&self) -> ConnectDenial {
+    fn queue_wait_denial(&self) -> ConnectDenial {
         if self.service.is_failing() { ConnectDenial::NoService } else { ConnectDenial::Busy }
     }
 
@@ -124,7 +124,8 @@ impl AuthnCallout {
         credentials: ClientCredentials<'_>,
         place: FairQueueSlot,
     ) -> Result<AuthnVerdict, ConnectDenial> {
-        let _turn = timeout(self.service.timeout, place.wait()).await.map_err(|_| self.no_turn())?;
+        let _turn =
+            timeout(self.service.timeout, place.wait()).await.map_err(|_| self.queue_wait_denial())?;
         let answer = self
             .service
             .ask(question.clone())

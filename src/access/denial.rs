@@ -85,7 +85,7 @@ impl ConnectDenial {
     }
 
     /// Returns whether the client has given credentials, and they were wrong.
-    pub fn is_failure(self) -> bool {
+    pub fn is_wrong_credentials(self) -> bool {
         matches!(
             self,
             ConnectDenial::WrongPassword

@@ -94,17 +94,19 @@ impl GrantConfig {
     }
 
     /// Checks that no edge of any of these grants can read or write the topics of another edge.
-    pub(crate) fn check_all(grants: &[GrantConfig]) -> Result<(), String> {
+    pub(crate) fn check_edge_isolation(grants: &[GrantConfig]) -> Result<(), String> {
         if grants.len() > GRANTS_MAX {
             return Err(format!("there can be {GRANTS_MAX} grants"));
         }
         for (index, grant) in grants.iter().enumerate() {
-            let (name, space) = (&grant.name, grant.space()?);
+            let (name, space) = (&grant.name, grant.filter_for_all_edges()?);
             for (other_index, other) in grants.iter().enumerate() {
                 if other_index != index && other.name == *name {
                     return Err(format!("two grants are called {name:?}: rename one"));
                 }
-                if other.topics.prefix != grant.topics.prefix && other.space()?.overlaps(&space) {
+                if other.topics.prefix != grant.topics.prefix
+                    && other.filter_for_all_edges()?.overlaps(&space)
+                {
                     return Err(format!(
                         "edges of the grants {name} and {} could have the same topics: give these the same prefix, or prefixes \
                          that differ in a fixed level",
@@ -123,7 +125,7 @@ impl GrantConfig {
     }
 
     /// Returns the filter for all topics of all its edges.
-    fn space(&self) -> Result<TopicFilter, String> {
+    fn filter_for_all_edges(&self) -> Result<TopicFilter, String> {
         TopicFilter::parse(&format!("{}#", self.topics.prefix.replace(EDGE_NAME_PLACEHOLDER, "+")))
             .map_err(|error| error.to_string())
     }
@@ -135,7 +137,7 @@ impl TryFrom<GrantFields> for GrantConfig {
     fn try_from(fields: GrantFields) -> Result<GrantConfig, String> {
         let GrantFields { name, prefix, up, down, common, urgent, .. } = fields;
         check_name(&name)?;
-        let max_away = ConfigDuration::or_secs("max_away", fields.max_away, fields.max_away_secs)
+        let max_away = ConfigDuration::span_or_secs_key("max_away", fields.max_away, fields.max_away_secs)
             .map_err(|reason| format!("grant {name}: {reason}"))?;
         let grant = GrantConfig {
             name,
@@ -213,8 +215,8 @@ impl EdgeTopics {
     }
 
     /// Returns the filters at the hub of the urgent topics that go to the edge.
-    pub fn urgent_downward(&self) -> Vec<String> {
-        let parts = self.downward().flat_map(|(prefix, filter)| {
+    pub fn urgent_filters_to_edge(&self) -> Vec<String> {
+        let parts = self.filters_to_edge().flat_map(|(prefix, filter)| {
             self.urgent
                 .iter()
                 .filter_map(move |urgent| Some(format!("{prefix}{}", filter.intersection(urgent)?)))
@@ -222,41 +224,41 @@ impl EdgeTopics {
         parts.collect()
     }
 
-    /// Returns a checksum of [`EdgeTopics::urgent_downward`]. It is the same in all releases.
+    /// Returns a checksum of [`EdgeTopics::urgent_filters_to_edge`]. It is the same in all releases.
     pub fn urgent_checksum(&self) -> String {
-        format!("{:08x}", crc32fast::hash(self.urgent_downward().join("\n").as_bytes()))
+        format!("{:08x}", crc32fast::hash(self.urgent_filters_to_edge().join("\n").as_bytes()))
     }
 
     /// Returns whether the edge may read all topics of this filter of the hub.
-    pub fn covers_down(&self, other: &TopicFilter) -> bool {
-        self.downward().any(|(prefix, filter)| {
+    pub fn edge_may_read_filter(&self, other: &TopicFilter) -> bool {
+        self.filters_to_edge().any(|(prefix, filter)| {
             TopicFilter::parse(&format!("{prefix}{filter}")).is_ok_and(|it| it.covers(other))
         })
     }
 
     /// Returns the filters of the way to the hub, each with its prefix there.
-    pub fn upward(&self) -> impl Iterator<Item = (&str, &TopicFilter)> {
+    pub fn filters_to_hub(&self) -> impl Iterator<Item = (&str, &TopicFilter)> {
         self.up.iter().map(|filter| (&*self.prefix, filter))
     }
 
     /// Returns the filters of the way to the edge, each with its prefix at the hub.
-    pub fn downward(&self) -> impl Iterator<Item = (&str, &TopicFilter)> {
+    pub fn filters_to_edge(&self) -> impl Iterator<Item = (&str, &TopicFilter)> {
         let common = self.common.iter().map(|filter| ("", filter));
         self.down.iter().map(|filter| (&*self.prefix, filter)).chain(common)
     }
 
     /// Returns whether the edge may publish to this topic of the hub.
-    pub fn goes_up(&self, topic: Topic<'_>) -> bool {
-        self.upward().any(|way| name_on_edge(way, topic).is_some())
+    pub fn edge_may_publish(&self, topic: Topic<'_>) -> bool {
+        self.filters_to_hub().any(|way| name_on_edge(way, topic).is_some())
     }
 
     /// Returns whether the edge may read this topic of the hub.
-    pub fn goes_down(&self, topic: Topic<'_>) -> bool {
-        self.downward().any(|way| name_on_edge(way, topic).is_some())
+    pub fn edge_may_read(&self, topic: Topic<'_>) -> bool {
+        self.filters_to_edge().any(|way| name_on_edge(way, topic).is_some())
     }
 
     /// Returns whether the edge may ask for an answer at this topic of the hub. No other edge reads it.
-    pub fn takes_answers(&self, topic: Topic<'_>) -> bool {
+    pub fn allows_response_topic(&self, topic: Topic<'_>) -> bool {
         self.down.iter().any(|filter| name_on_edge((&self.prefix, filter), topic).is_some())
     }
 }
@@ -331,7 +333,7 @@ mod tests {
             ("ships/${edge}/", "common = ['+/+/sales']", false),
         ] {
             let both = [shop.clone(), grant("other", prefix, keys).unwrap()];
-            assert_eq!(GrantConfig::check_all(&both).is_ok(), is_allowed, "{prefix} {keys}");
+            assert_eq!(GrantConfig::check_edge_isolation(&both).is_ok(), is_allowed, "{prefix} {keys}");
         }
     }
 }

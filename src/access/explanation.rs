@@ -75,7 +75,7 @@ impl AccessAttempt<'_> {
     /// Decides as a node does.
     fn check(&self, acl: &Arc<Acl>, action: TopicAction) -> Result<(), AclRefusal> {
         let mut identity = self.username.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
-        identity.meet_conditions(
+        identity.resolve_conditional_rules(
             Some(acl),
             self.client_id,
             |_| self.roles.clone(),

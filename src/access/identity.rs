@@ -93,7 +93,7 @@ impl Identity {
     }
 
     /// Returns whether the client is a part of this node.
-    pub fn is_node(&self) -> bool {
+    pub fn is_internal_client(&self) -> bool {
         self.is_node
     }
 
@@ -118,7 +118,7 @@ impl Identity {
     }
 
     /// Returns whether rules apply to this connection of the user that may not apply to its others.
-    pub fn has_own_rules(&self) -> bool {
+    pub fn has_connection_specific_rules(&self) -> bool {
         self.rules().is_some() || self.is_superuser() || self.conditional.is_some()
     }
 
@@ -129,7 +129,7 @@ impl Identity {
 
     /// Finds the rules of `acl` whose conditions the client's connection meets, unless that was done before. `origin`
     /// returns the connection, or `None` if the client is away. `roles` returns the roles of a user.
-    pub fn meet_conditions(
+    pub fn resolve_conditional_rules(
         &mut self,
         acl: Option<&Arc<Acl>>,
         client_id: &str,
@@ -151,9 +151,9 @@ impl Identity {
 
     /// Notes that the client's connection has ended. It may read what is published meanwhile if its next connection
     /// meets the conditions, whatever the last one did.
-    pub fn leave_connection(&mut self, client_id: &str) {
+    pub fn note_connection_ended(&mut self, client_id: &str) {
         if let Some(met) = self.conditional.take_if(|met| met.origin.is_some()) {
-            self.meet_conditions(Some(&met.acl), client_id, |_| met.roles.clone(), || None);
+            self.resolve_conditional_rules(Some(&met.acl), client_id, |_| met.roles.clone(), || None);
         }
     }
 }

@@ -329,7 +329,7 @@ impl AuthExchange for JwtExchange {
 
 impl JwtRejection {
     /// Returns whether the token is genuine and valid, but not for this client or this cluster.
-    pub fn is_for_others(self) -> bool {
+    pub fn is_for_other_client_or_cluster(self) -> bool {
         matches!(self, JwtRejection::Issuer | JwtRejection::Audience | JwtRejection::ClientId)
     }
 

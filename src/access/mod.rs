@@ -146,14 +146,12 @@ impl Default for AccessConfig {
 
 impl AccessConfig {
     /// Returns whether clients may do the same with both configurations, on all listeners.
-    pub fn has_rules_of(&self, other: &AccessConfig) -> bool {
+    pub fn has_same_rules_as(&self, other: &AccessConfig) -> bool {
         (&self.acl, self.refuse_wide_subscriptions) == (&other.acl, other.refuse_wide_subscriptions)
             && self.listeners.len() == other.listeners.len()
-            && self
-                .listeners
-                .iter()
-                .zip(&other.listeners)
-                .all(|((name, own), (other_name, others))| name == other_name && own.has_rules_of(others))
+            && self.listeners.iter().zip(&other.listeners).all(|((name, own), (other_name, others))| {
+                name == other_name && own.has_same_rules_as(others)
+            })
     }
 }
 
@@ -174,7 +172,7 @@ pub struct ClientCredentials<'a> {
 
 impl ClientCredentials<'_> {
     /// Removes the user name and the password if both are empty. Many devices send the empty fields of their settings.
-    fn without_blanks(self) -> Self {
+    fn without_empty_credentials(self) -> Self {
         let is_blank = self.username.is_none_or(str::is_empty) && self.password.is_none_or(<[u8]>::is_empty);
         if is_blank { ClientCredentials { username: None, password: None, ..self } } else { self }
     }
@@ -195,22 +193,27 @@ impl AccessControl {
     pub fn new(config: AccessConfig) -> AccessControl {
         let key = hmac::Key::generate(hmac::HMAC_SHA256, &SystemRandom::new()).ok();
         let hashing = PasswordHashingQueue::new(config.max_pending_authentications);
-        AccessControl::with(config, RuntimeAddedUsers::default(), key, hashing)
+        AccessControl::with_listener_scopes(config, RuntimeAddedUsers::default(), key, hashing)
     }
 
     /// Creates the access control for a new configuration. It remembers the passwords that this one has checked and
     /// that are still valid.
-    pub fn successor(&self, config: AccessConfig) -> AccessControl {
+    pub fn reconfigured(&self, config: AccessConfig) -> AccessControl {
         if let (Some(passwords), Some(former)) = (&config.passwords, &self.passwords) {
             passwords.remember(&former.passwords);
         }
-        let hashing = self.hashing.with_bounds(config.max_pending_authentications);
-        AccessControl::with(config, self.added.clone(), self.key.clone(), hashing)
+        let hashing = self.hashing.with_waiting_max(config.max_pending_authentications);
+        AccessControl::with_listener_scopes(config, self.added.clone(), self.key.clone(), hashing)
     }
 
     /// Creates the access control for the same configuration with other added users.
     pub fn with_added(&self, added: RuntimeAddedUsers) -> AccessControl {
-        AccessControl::with(self.config.clone(), added, self.key.clone(), self.hashing.clone())
+        AccessControl::with_listener_scopes(
+            self.config.clone(),
+            added,
+            self.key.clone(),
+            self.hashing.clone(),
+        )
     }
 
     /// Returns whether users can log in with a password.
@@ -223,7 +226,7 @@ impl AccessControl {
         self.config.passwords.as_ref().is_some_and(|file| file.user(user).is_some())
     }
 
-    fn with(
+    fn with_listener_scopes(
         config: AccessConfig,
         added: RuntimeAddedUsers,
         key: Option<hmac::Key>,
@@ -236,7 +239,7 @@ impl AccessControl {
         let of = |config: &AccessConfig| {
             let passwords = config.passwords.as_ref().and(joined.clone());
             let config = AccessConfig { passwords, listeners: Vec::new(), ..config.clone() };
-            AccessControl::alone(config, key.clone(), hashing.clone())
+            AccessControl::without_listener_scopes(config, key.clone(), hashing.clone())
         };
         let of_listener = |(name, config): &(Arc<str>, AccessConfig)| (name.clone(), Arc::new(of(config)));
         let listeners = config.listeners.iter().map(of_listener).collect();
@@ -245,7 +248,11 @@ impl AccessControl {
     }
 
     /// Creates the access control for a configuration without its listeners.
-    fn alone(config: AccessConfig, key: Option<hmac::Key>, hashing: PasswordHashingQueue) -> AccessControl {
+    fn without_listener_scopes(
+        config: AccessConfig,
+        key: Option<hmac::Key>,
+        hashing: PasswordHashingQueue,
+    ) -> AccessControl {
         let original = config.clone();
         let AccessConfig { authenticators, passwords, jwt, acl, refuse_wide_subscriptions, .. } = config;
         let AccessConfig { allow_anonymous, certificate_as_username, callout, .. } = config;
@@ -334,8 +341,11 @@ impl AccessControl {
     }
 
     /// Returns the service that is asked about what a client with this identity does, if there is one.
-    pub fn action_service(&self, identity: &Identity) -> Option<&Arc<AuthzCalloutService>> {
-        self.config.actions.as_ref().filter(|_| !ClientAccessRules::allow_all(self.acl.as_deref(), identity))
+    pub fn authz_callout_for(&self, identity: &Identity) -> Option<&Arc<AuthzCalloutService>> {
+        self.config
+            .actions
+            .as_ref()
+            .filter(|_| !ClientAccessRules::is_unrestricted(self.acl.as_deref(), identity))
     }
 
     /// Returns [`AccessConfig::refuse_wide_subscriptions`].
@@ -361,7 +371,7 @@ impl AccessControl {
         if !self.is_configured() {
             return AccessVerdict::Known(Identity::ANONYMOUS);
         }
-        self.check_after(None, credentials.without_blanks())
+        self.check_after(None, credentials.without_empty_credentials())
     }
 
     /// Like [`AccessControl::check`], but asks only the authenticators after this one.
@@ -373,7 +383,7 @@ impl AccessControl {
         let first = after.and_then(|after| self.authenticators.iter().position(|it| *it == after));
         let authenticators = &self.authenticators[first.map_or(0, |asked| asked + 1)..];
         let answers = authenticators.iter().map(|authenticator| self.ask(*authenticator, credentials));
-        answers.flatten().next().unwrap_or_else(|| self.check_unclaimed(credentials))
+        answers.flatten().next().unwrap_or_else(|| self.check_unknown_client(credentials))
     }
 
     /// Asks one authenticator. Returns `None` if it leaves the client to the next one.
@@ -395,7 +405,7 @@ impl AccessControl {
     }
 
     /// Decides about a client that no authenticator knows.
-    fn check_unclaimed(&self, credentials: ClientCredentials<'_>) -> AccessVerdict {
+    fn check_unknown_client(&self, credentials: ClientCredentials<'_>) -> AccessVerdict {
         match (credentials.username, credentials.password) {
             (None, None) if self.allow_anonymous => AccessVerdict::Known(Identity::ANONYMOUS),
             (None, None) => AccessVerdict::Denied(ConnectDenial::Anonymous),

@@ -36,7 +36,7 @@ impl AclSubject<'_> {
 
     /// Returns whether the client has a name that [`AclSubject::fill`] does not put into every level of a pattern. The
     /// denials for such a client need [`AclSubject::fill_denial`].
-    pub(super) fn has_unusual_name(&self) -> bool {
+    pub(super) fn has_name_unsafe_for_patterns(&self) -> bool {
         let is_unusual = |name: &str| !fits_one_topic_level(name) || name.starts_with('$');
         is_unusual(self.client_id) || self.username.is_some_and(is_unusual)
     }

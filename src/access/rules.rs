@@ -27,7 +27,8 @@ impl<'a> ClientAccessRules<'a> {
             None => (file, &[][..]),
         };
         let (token, username) = (identity.rules(), identity.username());
-        let are_any = !ClientAccessRules::allow_all(file, identity) && (file.is_some() || token.is_some());
+        let are_any =
+            !ClientAccessRules::is_unrestricted(file, identity) && (file.is_some() || token.is_some());
         are_any.then_some(ClientAccessRules {
             file,
             token,
@@ -36,9 +37,9 @@ impl<'a> ClientAccessRules<'a> {
     }
 
     /// Returns whether a client with this identity may do everything, whatever the rules say.
-    pub fn allow_all(file: Option<&Acl>, identity: &Identity) -> bool {
+    pub fn is_unrestricted(file: Option<&Acl>, identity: &Identity) -> bool {
         let is_superuser = |file: &Acl| identity.username().is_some_and(|name| file.is_superuser(name));
-        identity.is_node() || identity.is_superuser() || file.is_some_and(is_superuser)
+        identity.is_internal_client() || identity.is_superuser() || file.is_some_and(is_superuser)
     }
 
     /// Checks whether the client may publish to the topic in this way.
@@ -55,7 +56,7 @@ impl<'a> ClientAccessRules<'a> {
     pub fn publishes(self, client_id: &str, topic: Topic<'_>) -> TopicActionSet {
         let is_allowed = |publish: &TopicActionSet| self.check_publish(client_id, topic, *publish).is_ok();
         let in_sets = self.subject.conditional.iter().any(AccessRuleSet::depends_on_publish);
-        if in_sets || self.token.is_some_and(AclClaimRules::depend_on_publish) {
+        if in_sets || self.token.is_some_and(AclClaimRules::depend_on_qos_or_retain) {
             return TopicActionSet::each_publish()
                 .filter(is_allowed)
                 .fold(TopicActionSet::NONE, TopicActionSet::or);

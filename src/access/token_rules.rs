@@ -53,7 +53,7 @@ impl AclClaimRules {
         topic: Topic<'_>,
         subscription: Option<&TopicFilter>,
     ) -> Option<Result<(), AclRefusal>> {
-        self.verdict(self.about(action).find(|rule| match rule.is_exact {
+        self.verdict(self.rules_for_action(action).find(|rule| match rule.is_exact {
             true => subscription == Some(&rule.topics.filter),
             false => rule.topics.matches(topic),
         }))
@@ -63,7 +63,7 @@ impl AclClaimRules {
     /// part of it, and leaves some part open.
     pub(super) fn check_subscribe(&self, wanted: &TopicFilter, qos: u8) -> Option<Result<(), AclRefusal>> {
         let mut denial = None;
-        for rule in self.about(TopicActionSet::read(qos)) {
+        for rule in self.rules_for_action(TopicActionSet::read(qos)) {
             match (rule.allows, rule.is_exact) {
                 (_, true) if rule.topics.filter != *wanted => {}
                 (false, true) => return self.verdict(Some(rule)),
@@ -76,7 +76,7 @@ impl AclClaimRules {
     }
 
     /// Returns whether rules depend on the QoS or the retain flag of publishes.
-    pub(super) fn depend_on_publish(&self) -> bool {
+    pub(super) fn depend_on_qos_or_retain(&self) -> bool {
         self.rules.iter().any(|rule| rule.actions.depends_on_publish())
     }
 
@@ -85,7 +85,7 @@ impl AclClaimRules {
         self.rules.iter().any(|rule| rule.is_exact || rule.actions.depends_on_subscription())
     }
 
-    fn about(&self, action: TopicActionSet) -> impl Iterator<Item = &AclClaimRule> {
+    fn rules_for_action(&self, action: TopicActionSet) -> impl Iterator<Item = &AclClaimRule> {
         self.rules.iter().filter(move |rule| rule.actions.overlaps(action))
     }
 

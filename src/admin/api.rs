@@ -97,10 +97,10 @@ fn endpoints() -> Vec<ApiEndpoint> {
     const NOT_FOUND: StatusCode = StatusCode::NOT_FOUND;
     vec![
         ApiEndpoint::get("/", "statusPage", "The console, for people.", console::serve_console_page).needs(Right::None)
-            .answers_text("text/html", "The page; it asks for what it shows."),
+            .with_text_response("text/html", "The page; it asks for what it shows."),
         ApiEndpoint::get("/metrics", "metrics", "All metrics, for Prometheus.", metrics::page).needs(Right::Metrics)
             .query::<metrics::MetricsParameter>()
-            .answers_text("text/plain", "In the text format of Prometheus.")
+            .with_text_response("text/plain", "In the text format of Prometheus.")
             .refuses(StatusCode::NOT_FOUND, "There is no such member.")
             .refuses(StatusCode::SERVICE_UNAVAILABLE, "The member has not answered."),
         ApiEndpoint::get("/healthz", "health", "Whether the process is up.", healthz).needs(Right::None)
@@ -124,7 +124,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             stream::watch,
         )
         .query::<EventsParameters>()
-        .answers_text("text/event-stream", "It ends after some minutes: come back with the last event's number.")
+        .with_text_response("text/event-stream", "It ends after some minutes: come back with the last event's number.")
         .refuses(StatusCode::SERVICE_UNAVAILABLE, "The limit of watchers is reached."),
         ApiEndpoint::get("/api/v1/routes", "routes", "The route table: the nodes that have subscribers for each topic filter.", routes::routes)
             .query::<RoutesParameters>()
@@ -136,7 +136,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .query::<ClientsParameters>()
             .answers::<ClientsPage>(OK, "A page of them."),
         ApiEndpoint::get("/api/v1/clients/{id}", "client", "One client.", clients::find)
-            .in_path("id", "The client identifier, percent-encoded.")
+            .with_path_parameter("id", "The client identifier, percent-encoded.")
             .query::<ScopeParameter>()
             .answers::<ClientView>(OK, "The client.")
             .refuses(NOT_FOUND, "There is no such client."),
@@ -146,7 +146,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             "Disconnects a client and deletes its session, unless the request keeps it. An MQTT 5.0 client gets 0x98. Its will is published.",
             clients::kick,
         )
-        .in_path("id", "The client identifier, percent-encoded.")
+        .with_path_parameter("id", "The client identifier, percent-encoded.")
         .query::<KickParameters>()
         .answers::<KickedView>(OK, "It is gone.")
         .refuses(NOT_FOUND, "There is no such client, or no connection to end."),
@@ -174,7 +174,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .answers::<Confirmed<ChangedUsersView>>(OK, "They are changed on all nodes but the missing ones.")
             .refuses(StatusCode::CONFLICT, "There are too many users, or no client is asked for a password. Nothing has changed."),
         ApiEndpoint::delete("/api/v1/users/{id}", "removeUser", "Removes a user that was added.", users::remove)
-            .in_path("id", "The user name, percent-encoded.")
+            .with_path_parameter("id", "The user name, percent-encoded.")
             .answers::<Confirmed<RemovedUserView>>(OK, "It is removed on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "No such user was added."),
         ApiEndpoint::get("/api/v1/subscriptions", "subscriptions", "The clients' subscriptions.", clients::subscriptions)
@@ -213,7 +213,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
         ).needs(Right::Payloads).audited_as(Some(AuditKind::Trace))
         .query::<ScopeParameter>()
         .body::<TraceRequest>()
-        .answers_text("text/event-stream", "It ends after some minutes: come back with the trace's name.")
+        .with_text_response("text/event-stream", "It ends after some minutes: come back with the trace's name.")
         .refuses(StatusCode::SERVICE_UNAVAILABLE, "The limit of traces is reached."),
         ApiEndpoint::post("/api/v1/publish", "publish", "Publishes a message. Access rules do not apply.", routes::publish).needs(Right::Publish).audited_as(Some(AuditKind::Publish))
             .body::<PublishRequest>()
@@ -234,7 +234,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             "A page of the backup of any member, which this node fetches through the cluster.",
             backup::back_up_member,
         ).audited_as(Some(AuditKind::Export))
-        .in_path("id", "The name of the member, percent-encoded.")
+        .with_path_parameter("id", "The name of the member, percent-encoded.")
         .body::<BackupRequest>()
         .answers::<BackupPage>(OK, "The page.")
         .refuses(StatusCode::SERVICE_UNAVAILABLE, "There is no such member, or its page does not arrive."),
@@ -261,7 +261,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .query::<ScopeParameter>()
             .answers::<SinksView>(OK, "The sinks and the SQL rules."),
         ApiEndpoint::post("/api/v1/sinks/{id}", "actOnSink", "Shows, retries or drops a sink's dead letters on all nodes.", sinks::act).needs(Right::Payloads)
-            .in_path("id", "The name of the sink.")
+            .with_path_parameter("id", "The name of the sink.")
             .body::<SinkRequest>()
             .answers::<SinkActedView>(OK, "It is done on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such sink."),
@@ -273,7 +273,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .answers::<Confirmed<AddedEdgeView>>(OK, "The edge node can enrol at all nodes but the missing ones.")
             .refuses(StatusCode::CONFLICT, "The edge exists already, or the limit of edges is reached."),
         ApiEndpoint::delete("/api/v1/edges/{id}", "revokeEdge", "Revokes an edge's secret, disconnects the edge and deletes its session.", edges::revoke)
-            .in_path("id", "The name of the edge.")
+            .with_path_parameter("id", "The name of the edge.")
             .answers::<Confirmed<RevokedEdgeView>>(OK, "It is removed on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such edge."),
         ApiEndpoint::get("/api/v1/invitations", "invitations", "The invitations for new nodes, without their secrets.", invitations::list)
@@ -284,7 +284,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .answers::<Confirmed<NewInvitationView>>(OK, "All nodes but the missing ones honour it.")
             .refuses(StatusCode::CONFLICT, "The node has no cookie, the addresses are unusable, or there are too many invitations."),
         ApiEndpoint::delete("/api/v1/invitations/{id}", "revokeInvitation", "Revokes an invitation.", invitations::revoke)
-            .in_path("id", "The identifier of the invitation.")
+            .with_path_parameter("id", "The identifier of the invitation.")
             .answers::<Confirmed<RevokedInvitationView>>(OK, "All nodes but the missing ones refuse it.")
             .refuses(NOT_FOUND, "There is no such invitation."),
         ApiEndpoint::post("/api/v1/rotate-cookie", "rotateCookie", "Changes the cookie, and revokes all invitations.", invitations::rotate_cookie)
@@ -295,12 +295,12 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .answers::<HistoriesView>(OK, "All of them.")
             .refuses(NOT_FOUND, "The node has no such function."),
         ApiEndpoint::delete("/api/v1/histories/{id}", "purgeHistory", "Deletes the records of a history.", histories::purge)
-            .in_path("id", "The name of the history.")
+            .with_path_parameter("id", "The name of the history.")
             .answers::<super::view::PurgedHistoryView>(OK, "It is done on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such history."),
         ApiEndpoint::get("/api/v1/histories/{id}/messages", "records", "The messages that a history has recorded.", histories::messages)
             .needs(Right::Payloads)
-            .in_path("id", "The name of the history.")
+            .with_path_parameter("id", "The name of the history.")
             .query::<RecordsParameters>()
             .answers::<RecordsPage>(OK, "A page of them, the oldest first.")
             .refuses(NOT_FOUND, "No such history is declared.")
@@ -309,12 +309,12 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .answers::<QueueStatesView>(OK, "All of them.")
             .refuses(NOT_FOUND, "The node has no such function."),
         ApiEndpoint::post("/api/v1/queues/{id}", "actOnQueue", "Shows a queue's oldest jobs, or shows, retries or drops its dead letters.", queues::act).needs(Right::Payloads)
-            .in_path("id", "The name of the queue.")
+            .with_path_parameter("id", "The name of the queue.")
             .body::<QueueRequest>()
             .answers::<QueueActedView>(OK, "It is done on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such queue."),
         ApiEndpoint::delete("/api/v1/queues/{id}", "purgeQueue", "Drops the messages that wait in a queue.", queues::purge)
-            .in_path("id", "The name of the queue.")
+            .with_path_parameter("id", "The name of the queue.")
             .answers::<PurgedQueueView>(OK, "It is done on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such queue."),
         ApiEndpoint::post("/api/v1/reload", "reload", "Reloads the node's settings and files, as SIGHUP does.", super::handlers::reload::reload)
@@ -339,7 +339,7 @@ fn endpoints() -> Vec<ApiEndpoint> {
         ).needs(Right::Metrics)
         .answers::<Vec<TargetGroup>>(OK, "The members, sorted by name. This node serves those with the label `__param_node`."),
         ApiEndpoint::get("/api/v1/troubleshooting", "troubleshooting", "The guide to which findings link.", console::troubleshooting)
-            .answers_text("text/markdown", "The page of the manual."),
+            .with_text_response("text/markdown", "The page of the manual."),
         ApiEndpoint::get("/api/v1/openapi.json", "openapi", "This description.", openapi)
             .answers::<serde_json::Map<String, serde_json::Value>>(OK, "OpenAPI 3.1."),
     ]
@@ -382,7 +382,7 @@ fn console_endpoints() -> Vec<ApiEndpoint> {
             "All that the nodes know of a client.",
             diagnosis::diagnose,
         )
-        .in_path("id", ID)
+        .with_path_parameter("id", ID)
         .query::<DiagnosisParameter>()
         .answers::<DiagnosisView>(OK, "Its session, if it has one, and its latest disconnects."),
         ApiEndpoint::get(
@@ -392,7 +392,7 @@ fn console_endpoints() -> Vec<ApiEndpoint> {
             diagnosis::waiting_messages,
         )
         .needs(Right::Payloads)
-        .in_path("id", ID)
+        .with_path_parameter("id", ID)
         .answers::<MessagesView>(OK, "At most 20."),
         ApiEndpoint::get(
             "/api/v1/retained/messages",
@@ -519,7 +519,7 @@ fn operator_and_audit_endpoints() -> Vec<ApiEndpoint> {
             "Removes an operator, and revokes its API token and logins.",
             operators::remove,
         )
-        .in_path("id", "The name of the operator.")
+        .with_path_parameter("id", "The name of the operator.")
         .answers::<Confirmed<RemovedOperatorView>>(OK, "It is removed on all nodes but the missing ones.")
         .refuses(NOT_FOUND, "There is no such operator."),
         ApiEndpoint::post(
@@ -577,7 +577,7 @@ fn operator_and_audit_endpoints() -> Vec<ApiEndpoint> {
             revisions::compare,
         )
         .needs(Right::Inspect)
-        .in_path("id", "The identifier of the revision.")
+        .with_path_parameter("id", "The identifier of the revision.")
         .query::<CompareParameter>()
         .answers::<ComparedRevisionView>(OK, "The revision.")
         .refuses(NOT_FOUND, "There is no such revision."),

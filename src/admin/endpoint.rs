@@ -109,7 +109,7 @@ impl ApiEndpoint {
     }
 
     /// Adds a parameter in the path.
-    pub(super) fn in_path(self, name: &'static str, what: &'static str) -> ApiEndpoint {
+    pub(super) fn with_path_parameter(self, name: &'static str, what: &'static str) -> ApiEndpoint {
         ApiEndpoint { in_path: Some((name, what)), ..self }
     }
 
@@ -130,7 +130,7 @@ impl ApiEndpoint {
     }
 
     /// Adds an answer that is text of this media type.
-    pub(super) fn answers_text(mut self, media_type: &'static str, what: &'static str) -> ApiEndpoint {
+    pub(super) fn with_text_response(mut self, media_type: &'static str, what: &'static str) -> ApiEndpoint {
         self.answers.push((StatusCode::OK, what, ResponseContent::Text(media_type)));
         self
     }
@@ -140,7 +140,7 @@ impl ApiEndpoint {
         self.answers::<ErrorView>(status, why)
     }
 
-    fn describe(&self, given: &mut SchemaGenerator, answered: &mut SchemaGenerator) -> Value {
+    fn openapi_operation(&self, given: &mut SchemaGenerator, answered: &mut SchemaGenerator) -> Value {
         let mut parameters: Vec<Value> = Vec::new();
         if let Some((name, what)) = self.in_path {
             let schema = json!({"type": "string"});
@@ -249,7 +249,7 @@ pub(super) fn document(endpoints: &[ApiEndpoint]) -> Value {
     let mut answered = settings().for_serialize().into_generator();
     let mut paths: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
     for endpoint in endpoints {
-        let operation = endpoint.describe(&mut given, &mut answered);
+        let operation = endpoint.openapi_operation(&mut given, &mut answered);
         paths.entry(endpoint.path).or_default().insert(endpoint.method.to_owned(), operation);
     }
     let mut schemas = answered.take_definitions(true);

@@ -37,7 +37,7 @@ pub(super) enum SessionFate {
 
 impl SessionFate {
     /// Returns what a client must have so that it can be kicked.
-    pub(super) fn what_goes(self) -> &'static str {
+    pub(super) fn kick_target_description(self) -> &'static str {
         match self {
             SessionFate::End => "session",
             SessionFate::Keep => "connection",

@@ -137,7 +137,7 @@ pub(super) async fn ask<Q: NodeViewQuestion>(
         Ok(Some(reply)) => all.replies.insert(0, (view.name(), reply)),
         _ => all.missing.push(Missing { node: view.name(), reason: NoResponseReason::Busy.to_string() }),
     }
-    all.missing.thin_sort();
+    all.missing.small_code_sort();
     all
 }
 
@@ -157,7 +157,7 @@ impl NodeReplies<NodeStats> {
     /// Returns the statistics of all nodes.
     pub(super) fn into_stats(self) -> StatsView {
         let mut nodes: Vec<NodeStats> = self.replies.into_iter().map(|(_, stats)| stats).collect();
-        nodes.thin_sort_by(|a, b| a.node.cmp(&b.node));
+        nodes.small_code_sort_by(|a, b| a.node.cmp(&b.node));
         StatsView { nodes, missing: self.missing }
     }
 }
@@ -206,7 +206,7 @@ impl NodeReplies<bool> {
     pub(super) fn into_kicked(self) -> (Vec<String>, Vec<Missing>) {
         let mut nodes: Vec<String> =
             self.replies.into_iter().filter_map(|(node, kicked)| kicked.then_some(node)).collect();
-        nodes.thin_sort();
+        nodes.small_code_sort();
         (nodes, self.missing)
     }
 }
@@ -226,7 +226,7 @@ fn merge_node_pages<T>(
         }
         all.extend(entries.into_iter().map(|entry| (key(&entry), entry)));
     }
-    all.thin_sort_by(|(a, _), (b, _)| a.cmp(b));
+    all.small_code_sort_by(|(a, _), (b, _)| a.cmp(b));
     let had = all.len();
     all.retain(|(key, _)| end.as_ref().is_none_or(|end| key <= end));
     if let Some(last) = all.get(limit.saturating_sub(1)).map(|(key, _)| key.clone()) {

@@ -38,7 +38,7 @@ pub(super) struct TraceReply {
 }
 
 impl TraceQuestion {
-    fn order(&self) -> Result<Order, TraceSelectorError> {
+    fn trace_order(&self) -> Result<Order, TraceSelectorError> {
         Ok(Order {
             id: self.trace.clone(),
             selector: TraceSelector::new(self.client.as_deref(), self.topic.as_deref())?,
@@ -50,7 +50,7 @@ impl TraceQuestion {
     /// Begins the trace unless it is running, and returns its events.
     pub(super) fn events(&self, view: &dyn NodeView) -> TraceReply {
         let after = self.after.get(&view.name()).copied().unwrap_or(0);
-        let traced = match self.order() {
+        let traced = match self.trace_order() {
             Ok(order) => view.trace(order, after, self.bytes).map_err(|full| full.to_string()),
             Err(error) => Err(error.to_string()),
         };

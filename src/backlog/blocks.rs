@@ -118,7 +118,7 @@ impl BlockSlot {
     }
 
     /// Returns the bytes that the block adds to the table's sums `total`, `in_memory` and `unwritten`.
-    fn sizes(&self) -> [usize; 3] {
+    fn accounted_bytes(&self) -> [usize; 3] {
         let counts = [self.is_here(), self.bytes.is_some(), self.place == BlockLocation::Unwritten];
         counts.map(|counts| if counts { self.block.size() } else { 0 })
     }
@@ -126,21 +126,21 @@ impl BlockSlot {
 
 impl BlockTable {
     /// Applies `change` to a block's entry, and updates the table's byte counts.
-    fn change<T>(&mut self, name: u64, change: impl FnOnce(&mut BlockSlot) -> T) -> Option<T> {
+    fn update_block_slot<T>(&mut self, name: u64, change: impl FnOnce(&mut BlockSlot) -> T) -> Option<T> {
         let slot = self.slots.get_mut(&name)?;
-        let (before, result) = (slot.sizes(), change(slot));
+        let (before, result) = (slot.accounted_bytes(), change(slot));
         if slot.place == BlockLocation::Disk && !slot.awaits_keeper {
             slot.bytes = None;
         }
         let sums = [&mut self.total, &mut self.in_memory, &mut self.unwritten];
-        for ((sum, before), after) in sums.into_iter().zip(before).zip(slot.sizes()) {
+        for ((sum, before), after) in sums.into_iter().zip(before).zip(slot.accounted_bytes()) {
             *sum = *sum + after - before;
         }
         Some(result)
     }
 
     /// Returns a reference to a block. An unknown block is entered as missing.
-    fn refer(&mut self, name: u64, size: usize) -> BlockRef {
+    fn acquire_ref(&mut self, name: u64, size: usize) -> BlockRef {
         let new = || BlockSlot {
             block: RefCountedBlock::new(name, size, self.released.clone()),
             place: BlockLocation::Missing,
@@ -157,7 +157,7 @@ impl BlockTable {
         let fits =
             |slot: &BlockSlot| (slot.needs_fetch() || !slot.is_here()) && slot.block.size() == bytes.len();
         if self.slots.get(&name).is_some_and(fits) {
-            self.change(name, |slot| (slot.place, slot.bytes) = (place, Some(bytes)));
+            self.update_block_slot(name, |slot| (slot.place, slot.bytes) = (place, Some(bytes)));
             self.unsaved.extend(has_disk.then_some(name));
         }
     }
@@ -197,8 +197,8 @@ impl BlockStore {
         let _ = self.disk.set(Arc::downgrade(state));
         let mut table = self.table.lock();
         for (name, size) in state.blocks() {
-            table.refer(name, size);
-            table.change(name, |slot| slot.place = BlockLocation::Disk);
+            table.acquire_ref(name, size);
+            table.update_block_slot(name, |slot| slot.place = BlockLocation::Disk);
         }
     }
 
@@ -208,7 +208,7 @@ impl BlockStore {
         self.table.lock().slots.values_mut().for_each(|slot| slot.is_lent = !slot.is_used());
     }
 
-    /// Returns the bytes that backlogs take. An unreferenced block still counts until [`BlockStore::unused`] has found it.
+    /// Returns the bytes that backlogs take. An unreferenced block still counts until [`BlockStore::mark_and_list_unused`] has found it.
     pub fn usage(&self) -> BacklogUsage {
         let (table, loose) = (self.table.lock(), self.loose.load(Ordering::Relaxed));
         let disk = if self.has_disk() { table.total.saturating_sub(table.unused.0) } else { 0 };
@@ -261,9 +261,9 @@ impl BlockStore {
         }
         table.last_name += 1;
         let name = table.last_name;
-        let block = table.refer(name, bytes.len());
+        let block = table.acquire_ref(name, bytes.len());
         table.fill(name, bytes, self.has_disk());
-        table.change(name, |slot| (slot.is_shared, slot.awaits_keeper) = (is_shared, is_shared));
+        table.update_block_slot(name, |slot| (slot.is_shared, slot.awaits_keeper) = (is_shared, is_shared));
         drop(table);
         // Check the budget now, because a burst of publishes may be over before the next periodic check.
         if self.budget().refuses(self.usage()) {
@@ -285,7 +285,7 @@ impl BlockStore {
     pub(super) fn link(&self, name: u64, size: usize) -> BlockRef {
         let mut table = self.table.lock();
         let was_wanted = table.is_missing(name);
-        let block = table.refer(name, size);
+        let block = table.acquire_ref(name, size);
         if !was_wanted && table.is_missing(name) {
             table.missing.push_back(name);
             self.wanted.notify_one();
@@ -325,7 +325,7 @@ impl BlockStore {
     pub fn handle_written(&self, names: impl Iterator<Item = u64>) {
         let mut table = self.table.lock();
         for name in names {
-            table.change(name, |slot| {
+            table.update_block_slot(name, |slot| {
                 slot.place =
                     if slot.place == BlockLocation::Unwritten { BlockLocation::Disk } else { slot.place }
             });
@@ -337,7 +337,7 @@ impl BlockStore {
     pub fn take_for_keeper(&self, block: &BlockRef) -> Option<Bytes> {
         let take =
             |slot: &mut BlockSlot| slot.bytes.clone().filter(|_| std::mem::take(&mut slot.awaits_keeper));
-        self.table.lock().change(block.name(), take)?
+        self.table.lock().update_block_slot(block.name(), take)?
     }
 
     // Other nodes.
@@ -345,7 +345,7 @@ impl BlockStore {
     /// Adds a block that another node has sent.
     pub fn insert(&self, name: u64, bytes: Bytes) -> BlockRef {
         let mut table = self.table.lock();
-        let block = table.refer(name, bytes.len());
+        let block = table.acquire_ref(name, bytes.len());
         table.fill(name, bytes, self.has_disk());
         self.settled.notify_waiters();
         block
@@ -357,7 +357,7 @@ impl BlockStore {
         let note = |slot: &mut BlockSlot| {
             slot.place.is_on_disk() && std::mem::replace(&mut slot.place, found) != found
         };
-        let is_news = self.table.lock().change(name, note) == Some(true);
+        let is_news = self.table.lock().update_block_slot(name, note) == Some(true);
         if is_news && found != BlockLocation::Disk {
             self.hurry(name);
         }
@@ -373,7 +373,7 @@ impl BlockStore {
         self.wanted.notify_one();
     }
 
-    /// Takes the next block to fetch. Unless it arrives, pass it to [`BlockStore::put_off`] or [`BlockStore::give_up`].
+    /// Takes the next block to fetch. Unless it arrives, pass it to [`BlockStore::postpone_fetch`] or [`BlockStore::give_up`].
     pub fn next_missing(&self) -> Option<u64> {
         let mut table = self.table.lock();
         while let Some(name) = table.missing.pop_front() {
@@ -385,7 +385,7 @@ impl BlockStore {
     }
 
     /// Lets a missing block be fetched after all others.
-    pub fn put_off(&self, name: u64) {
+    pub fn postpone_fetch(&self, name: u64) {
         self.table.lock().missing.push_back(name);
     }
 
@@ -393,7 +393,7 @@ impl BlockStore {
     pub fn give_up(&self, name: u64) {
         let mut table = self.table.lock();
         table.lost.insert(name);
-        table.change(name, |slot| match slot.place {
+        table.update_block_slot(name, |slot| match slot.place {
             BlockLocation::Missing => slot.place = BlockLocation::Lost,
             BlockLocation::Unreadable => slot.place = BlockLocation::Disk,
             _ => {}
@@ -419,7 +419,7 @@ impl BlockStore {
     }
 
     /// Returns whether a backlog here refers to this block, and the block still has to be fetched or written to disk.
-    pub fn is_unsafe(&self, name: u64) -> bool {
+    pub fn is_unfetched_or_unwritten(&self, name: u64) -> bool {
         let is_unsafe = |slot: &BlockSlot| {
             slot.is_used() && (slot.needs_fetch() || slot.place == BlockLocation::Unwritten)
         };
@@ -429,15 +429,21 @@ impl BlockStore {
     /// Notes that another node may need these blocks for messages that are not delivered yet.
     pub fn lend(&self, names: impl Iterator<Item = u64>) {
         let mut table = self.table.lock();
-        names.for_each(|name| _ = table.change(name, |slot| (slot.is_shared, slot.is_lent) = (true, true)));
+        names.for_each(|name| {
+            _ = table.update_block_slot(name, |slot| (slot.is_shared, slot.is_lent) = (true, true))
+        });
     }
 
     /// Returns the blocks that are here and to which nothing refers. They count for no budget from now on.
-    pub fn unused(&self) -> Vec<UnusedBlock> {
+    pub fn mark_and_list_unused(&self) -> Vec<UnusedBlock> {
         let table = &mut *self.table.lock();
         debug_assert_eq!(
             [table.total, table.in_memory, table.unwritten],
-            [0, 1, 2].map(|kind| table.slots.values().map(|slot| slot.sizes()[kind]).sum::<usize>()),
+            [0, 1, 2].map(|kind| table
+                .slots
+                .values()
+                .map(|slot| slot.accounted_bytes()[kind])
+                .sum::<usize>()),
             "the sums of the blocks are wrong"
         );
         table.unused_names.extend(std::mem::take(&mut *table.released.lock()));
@@ -450,8 +456,9 @@ impl BlockStore {
             is_here
         });
         let unused = || table.unused_names.iter().map(|name| (name, &table.slots[name]));
-        table.unused =
-            unused().fold((0, 0), |sum, (_, slot)| (sum.0 + slot.sizes()[0], sum.1 + slot.sizes()[1]));
+        table.unused = unused().fold((0, 0), |sum, (_, slot)| {
+            (sum.0 + slot.accounted_bytes()[0], sum.1 + slot.accounted_bytes()[1])
+        });
         let describe = |(name, slot): (&u64, &BlockSlot)| UnusedBlock {
             name: *name,
             is_shared: slot.is_shared,
@@ -465,11 +472,11 @@ impl BlockStore {
         let mut table = self.table.lock();
         for name in names {
             if let Some([total, in_memory, _]) =
-                table.slots.get(&name).filter(|it| !it.is_used()).map(BlockSlot::sizes)
+                table.slots.get(&name).filter(|it| !it.is_used()).map(BlockSlot::accounted_bytes)
             {
                 table.unused =
                     (table.unused.0.saturating_sub(total), table.unused.1.saturating_sub(in_memory));
-                table.change(name, |slot| (slot.place, slot.bytes) = (BlockLocation::Lost, None));
+                table.update_block_slot(name, |slot| (slot.place, slot.bytes) = (BlockLocation::Lost, None));
                 table.slots.remove(&name);
                 table.removed.extend(self.has_disk().then_some(name));
             }

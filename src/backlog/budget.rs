@@ -81,24 +81,24 @@ impl Default for BacklogBudget {
 
 impl BacklogBudget {
     /// Returns the size in bytes of a run: a group of backlog messages that leaves memory together.
-    pub fn run_bytes(&self) -> usize {
+    pub fn bytes_per_message_run(&self) -> usize {
         (self.memory.min(self.disk.unwrap_or(usize::MAX)) / 256).clamp(512, MESSAGE_RUN_BYTES)
     }
 
     /// Returns the bytes of entries that are kept in memory for a receiver that takes messages now.
     pub fn window_bytes(&self) -> usize {
-        2 * self.run_bytes()
+        2 * self.bytes_per_message_run()
     }
 
     /// Returns the bytes of individually held messages beyond which even short backlogs are moved into blocks.
-    pub fn loose_max(&self) -> usize {
+    pub fn bytes_outside_blocks_max(&self) -> usize {
         (self.memory / 4).min(BYTES_OUTSIDE_BLOCKS_MAX)
     }
 
-    /// Returns the share of [`BacklogBudget::loose_max`] for the in-memory messages of offline sessions that are kept in
+    /// Returns the share of [`BacklogBudget::bytes_outside_blocks_max`] for the in-memory messages of offline sessions that are kept in
     /// compact form.
-    pub fn sleeping_max(&self) -> usize {
-        self.loose_max() / 16
+    pub fn packed_session_bytes_max(&self) -> usize {
+        self.bytes_outside_blocks_max() / 16
     }
 
     pub(super) fn unwritten_max(&self) -> usize {
@@ -124,12 +124,12 @@ impl BacklogBudget {
     }
 
     /// Returns the budget that limits blocks, and the part of it that is used.
-    pub fn of_blocks(&self, usage: BacklogUsage) -> (usize, usize) {
+    pub fn block_limit_and_usage(&self, usage: BacklogUsage) -> (usize, usize) {
         self.disk.map_or((self.memory, usage.memory), |disk| (disk, usage.disk))
     }
 
     /// Returns a usage without this many bytes of blocks.
-    pub fn without_blocks(&self, usage: BacklogUsage, bytes: usize) -> BacklogUsage {
+    pub fn subtract_block_bytes(&self, usage: BacklogUsage, bytes: usize) -> BacklogUsage {
         match self.disk {
             Some(_) => BacklogUsage { disk: usage.disk.saturating_sub(bytes), ..usage },
             None => BacklogUsage { memory: usage.memory.saturating_sub(bytes), ..usage },

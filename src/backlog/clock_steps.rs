@@ -30,7 +30,7 @@ struct ClockStepDetectorState {
 
 impl ClockSteps {
     /// Returns the milliseconds that the clock has jumped forward since the oldest message of `run` was queued.
-    pub fn skipped(&self, run: &MessageRun) -> u64 {
+    pub fn skipped_ms_since_queued(&self, run: &MessageRun) -> u64 {
         self.skipped_since(run.times().oldest_ms)
     }
 
@@ -75,7 +75,7 @@ impl ClockStepDetector {
     pub fn steps(&self) -> ClockSteps {
         let ClockStepDetectorState { steps, last, is_unsaved } = &mut *self.0.lock();
         let clocks = InstantWallConverter::read();
-        let expected = last.replace(clocks).map_or(clocks.wall_ms, |last| last.to_wall_ms(clocks.now));
+        let expected = last.replace(clocks).map_or(clocks.wall_ms, |last| last.to_future_wall_ms(clocks.now));
         if expected.abs_diff(clocks.wall_ms) >= CLOCK_STEP_MIN_MS {
             steps.handle_step(expected, clocks.wall_ms);
             *is_unsaved = true;
@@ -84,7 +84,7 @@ impl ClockStepDetector {
     }
 
     /// Sets the baseline for detecting clock jumps to the clock readings with which the node restored its state.
-    pub fn begin_at(&self, clocks: InstantWallConverter) {
+    pub fn set_baseline(&self, clocks: InstantWallConverter) {
         self.0.lock().last = Some(clocks);
     }
 

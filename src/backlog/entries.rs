@@ -26,7 +26,7 @@ pub trait BacklogEntry: Sized {
     fn is_loaded(&self) -> bool;
 
     /// Returns the message if it may be moved into a block, or `None` if the entry has to stay in memory.
-    fn sealable(&self) -> Option<&Arc<Message>>;
+    fn message_for_block(&self) -> Option<&Arc<Message>>;
 
     /// Returns the entry's metadata: the identifier of the publish, the encoded delivery options, and when it was
     /// queued.
@@ -164,7 +164,7 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Returns the entries in memory from this index on. Their sizes and their order must not change.
     #[inline]
-    pub fn loose_mut(&mut self, from: usize) -> vec_deque::IterMut<'_, T> {
+    pub fn in_memory_entries_mut(&mut self, from: usize) -> vec_deque::IterMut<'_, T> {
         self.loose.range_mut(from..)
     }
 
@@ -186,7 +186,7 @@ impl<T: BacklogEntry> Backlog<T> {
     /// Returns the entries in memory from this number on, up to the first message that has to be loaded from a block.
     #[inline]
     pub fn loaded_from(&self, number: u64) -> impl Iterator<Item = &T> {
-        let end = if self.has_runs() {
+        let end = if self.has_messages_in_blocks() {
             self.unloaded_from(number).next().map_or(u64::MAX, MessageRun::first)
         } else {
             u64::MAX
@@ -198,7 +198,7 @@ impl<T: BacklogEntry> Backlog<T> {
     #[inline]
     pub fn next_number(&self, number: u64) -> Option<u64> {
         let loose = self.loose.get(self.index_of(number)).map(T::number);
-        let run = self.has_runs().then(|| self.unloaded_from(number).next()).flatten();
+        let run = self.has_messages_in_blocks().then(|| self.unloaded_from(number).next()).flatten();
         loose.into_iter().chain(run.map(|run| run.first().max(number))).min()
     }
 
@@ -243,7 +243,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.slots.get(self.slots.partition_point(|slot| slot.run.last() < number)).map(|slot| &slot.run)
     }
 
-    /// Returns the first run (stored group of messages) for which `is_reached` is true. The search is binary, so the
+    /// Returns the first run (stored group of messages) for which `was_just_reachable` is true. The search is binary, so the
     /// predicate must be true for all later runs.
     pub fn first_run(&self, is_reached: impl Fn(&MessageRun) -> bool) -> Option<&MessageRun> {
         self.slots.get(self.slots.partition_point(|slot| !is_reached(&slot.run))).map(|slot| &slot.run)
@@ -251,7 +251,7 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Returns whether any of the backlog's messages are stored in blocks.
     #[inline]
-    pub fn has_runs(&self) -> bool {
+    pub fn has_messages_in_blocks(&self) -> bool {
         !self.slots.is_empty()
     }
 
@@ -262,15 +262,15 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Estimates the bytes freed by dropping the oldest entry, or the oldest stored group of messages if that is not
     /// loaded. A block or a message that other backlogs share counts proportionally.
-    pub fn cost_of_oldest(&self) -> usize {
+    pub fn bytes_freed_by_oldest(&self) -> usize {
         match self.loaded_from(0).next() {
-            Some(entry) => entry.size() / entry.sealable().map_or(1, Arc::strong_count),
+            Some(entry) => entry.size() / entry.message_for_block().map_or(1, Arc::strong_count),
             None => self.runs().next().map_or(0, |run| run.blocks().iter().map(BlockRef::share).sum()),
         }
     }
 
     /// Returns a counter that rises whenever a run (stored group of messages) is added or removed.
-    pub(super) fn revision(&self) -> u64 {
+    pub(super) fn run_list_revision(&self) -> u64 {
         self.revision
     }
 
@@ -315,7 +315,7 @@ impl<T: BacklogEntry> Backlog<T> {
     /// Removes the oldest message, unless that has to be loaded first.
     #[inline]
     pub fn pop(&mut self) -> Option<T> {
-        if self.has_runs() {
+        if self.has_messages_in_blocks() {
             let number = self.loose.front()?.number();
             if self.unloaded_from(0).next().is_some_and(|run| run.first() < number) {
                 return None;
@@ -333,7 +333,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.loose_bytes -= entry.size();
         if self.loose.is_empty() {
             self.fresh_bytes = 0;
-            self.refund();
+            self.release_freed_budget();
             if self.loose.capacity() > T::IDLE_CAPACITY {
                 self.loose = VecDeque::new();
             }
@@ -354,7 +354,7 @@ impl<T: BacklogEntry> Backlog<T> {
             match slot.state {
                 _ if slot.run.last() <= number => drop(self.remove_slot(0)),
                 RunLoadState::Loaded => return,
-                _ => drop(self.sift(0, &mut |stub| stub.number > number)),
+                _ => drop(self.retain_in_run(0, &mut |stub| stub.number > number)),
             }
         }
     }
@@ -365,7 +365,7 @@ impl<T: BacklogEntry> Backlog<T> {
             std::mem::take(&mut self.loose).into_iter().partition(|it| take(it));
         self.loose = left.into();
         self.loose_bytes -= taken.iter().map(T::size).sum::<usize>();
-        self.refund();
+        self.release_freed_budget();
         let loaded: Vec<u64> = taken.iter().filter(|it| it.is_loaded()).map(T::number).collect();
         if let Some((first, last)) = loaded.first().zip(loaded.last()) {
             let is_hit = |run: &MessageRun| run.first() <= *last && *first <= run.last();
@@ -384,7 +384,7 @@ impl<T: BacklogEntry> Backlog<T> {
     ) -> usize {
         let (before, mut at) = (self.len(), 0);
         while let Some(slot) = self.slots.get(at) {
-            at += if is_concerned(&slot.run) { self.sift(at, &mut stays) } else { 1 };
+            at += if is_concerned(&slot.run) { self.retain_in_run(at, &mut stays) } else { 1 };
         }
         before - self.len()
     }
@@ -405,14 +405,14 @@ impl<T: BacklogEntry> Backlog<T> {
         );
         let loose = self.loose.split_off(self.index_of(number));
         self.loose_bytes -= loose.iter().map(T::size).sum::<usize>();
-        self.refund();
+        self.release_freed_budget();
         let runs = MessageRun::of(split).into_iter().chain(runs.into_iter().rev()).collect();
         merge_entries_with_runs(loose.into_iter().filter(|entry| !entry.is_loaded()), runs)
     }
 
     /// Rebuilds the run (stored group of messages) at this index with only the messages that `stays` accepts. Returns
     /// how many runs replace it.
-    fn sift(&mut self, at: usize, stays: &mut impl FnMut(&mut MessageStub) -> bool) -> usize {
+    fn retain_in_run(&mut self, at: usize, stays: &mut impl FnMut(&mut MessageStub) -> bool) -> usize {
         let MessageRunSlot { run, state } = &self.slots[at];
         let (is_loaded, was_doubtful) = (*state == RunLoadState::Loaded, run.is_doubtful());
         let (mut stubs, mut gone, floor) = (run.stubs(), Vec::new(), if is_loaded { self.floor } else { 0 });
@@ -441,13 +441,13 @@ impl<T: BacklogEntry> Backlog<T> {
             self.loose_bytes -= if goes { entry.size() } else { 0 };
             !goes
         });
-        self.refund();
+        self.release_freed_budget();
     }
 
     /// Releases from the node's budget the memory of entries that were removed. This cannot wait for the next `charge`,
     /// which is not called for an idle backlog.
     #[inline]
-    pub(super) fn refund(&mut self) {
+    pub(super) fn release_freed_budget(&mut self) {
         debug_assert!(!self.loose.is_empty() || self.loose_bytes == 0, "an empty backlog counts bytes");
         if let Some(charge) = self.charge.as_mut().filter(|charge| charge.1 > self.loose_bytes) {
             charge.set(self.loose_bytes);
@@ -480,7 +480,7 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Returns the index of the next run (stored group of messages) to load for a receiver at message `from`. Returns
     /// `None` if the run is already requested, or about `window` bytes before it are still in memory.
-    fn wanted(&self, from: u64, window: usize) -> Option<usize> {
+    fn next_run_to_load(&self, from: u64, window: usize) -> Option<usize> {
         let first = self.slots.partition_point(|slot| slot.run.last() < from);
         let at = (first..self.slots.len()).find(|at| self.slots[*at].state != RunLoadState::Loaded)?;
         let MessageRunSlot { run, state } = &self.slots[at];
@@ -491,13 +491,13 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Returns whether [`Backlog::poll_load`] would return stored messages to load.
     pub fn wants_load(&self, from: u64, window: usize) -> bool {
-        self.wanted(from, window).is_some()
+        self.next_run_to_load(from, window).is_some()
     }
 
     /// Returns the next run (stored group of messages) to load for a receiver at message `from`, if fewer than `window`
     /// bytes are in memory ahead of the receiver. Each run is returned once.
     pub fn poll_load(&mut self, from: u64, window: usize) -> Option<MessageRun> {
-        let at = self.wanted(from, window)?;
+        let at = self.next_run_to_load(from, window)?;
         self.slots[at].state = RunLoadState::Requested;
         Some(self.slots[at].run.clone())
     }
@@ -515,15 +515,15 @@ impl<T: BacklogEntry> Backlog<T> {
         self.unloaded = (self.unloaded.0 - run.count(), self.unloaded.1 - run.bytes());
         self.floor = self.floor.min(run.first());
         let numbers: Vec<u64> = entries.iter().map(T::number).collect();
-        self.insert_loose(entries);
+        self.insert_in_memory(entries);
         if numbers.len() < run.count() {
-            self.sift(at, &mut |stub| numbers.binary_search(&stub.number).is_ok());
+            self.retain_in_run(at, &mut |stub| numbers.binary_search(&stub.number).is_ok());
         }
         true
     }
 
     /// Merges entries into the in-memory entries by number. `entries` must be sorted by number.
-    pub fn insert_loose(&mut self, entries: Vec<T>) {
+    pub fn insert_in_memory(&mut self, entries: Vec<T>) {
         let Some(first) = entries.first().map(T::number) else { return };
         let bytes: usize = entries.iter().map(T::size).sum();
         self.loose_bytes += bytes;
@@ -548,7 +548,7 @@ impl<T: BacklogEntry> Backlog<T> {
             self.unloaded = (self.unloaded.0 + run.count(), self.unloaded.1 + run.bytes());
             self.drop_loaded(|number| numbers.contains(&number));
             if *numbers.start() < floor {
-                self.sift(at, &mut |stub| stub.number >= floor);
+                self.retain_in_run(at, &mut |stub| stub.number >= floor);
             }
         }
     }
@@ -565,7 +565,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.slots.iter().all(|slot| slot.state == RunLoadState::Unloaded)
     }
 
-    /// Merges the last two runs (stored groups of messages) if together they have less than `run_bytes`, and no message
+    /// Merges the last two runs (stored groups of messages) if together they have less than `bytes_per_message_run`, and no message
     /// is in memory.
     pub fn join_last_runs(&mut self, run_bytes: usize) {
         let Some(at) = self.slots.len().checked_sub(2) else { return };
@@ -592,7 +592,7 @@ impl<T: BacklogEntry> Backlog<T> {
 impl MessageStub {
     /// Collects this stub (metadata of a stored message) and the stubs that directly follow it in `items`, at most
     /// 1024.
-    pub fn with_following<T>(
+    pub fn collect_consecutive<T>(
         self,
         items: &mut Peekable<impl Iterator<Item = BacklogItem<T>>>,
     ) -> Vec<MessageStub> {

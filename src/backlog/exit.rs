@@ -69,7 +69,7 @@ impl BlockStore {
     /// Notes that this node has removed messages that it kept for a receiver. A loss is counted and reported. For other
     /// exits, `publishes` is called only if the log level is trace. The caller may hold any lock.
     #[inline(always)]
-    pub fn note_exit(
+    pub fn note_messages_removed(
         &self,
         exit: BacklogRemovalReason,
         receiver: BacklogReceiver<'_>,
@@ -79,12 +79,12 @@ impl BlockStore {
             || tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE)
         {
             std::hint::cold_path();
-            self.report_exit(exit, receiver, &publishes());
+            self.report_messages_removed(exit, receiver, &publishes());
         }
     }
 
     #[cold]
-    fn report_exit(
+    fn report_messages_removed(
         &self,
         exit: BacklogRemovalReason,
         receiver: BacklogReceiver<'_>,
@@ -172,13 +172,15 @@ mod tests {
             numbers.iter().map(|&number| Some(PublishId { origin: 10, number })).collect()
         };
         let (lost, client) = (BacklogRemovalReason::Loss(LossReason::Budget), BacklogReceiver::Client("c"));
-        blocks.note_exit(BacklogRemovalReason::Receipt, client, || of(&[1]));
-        blocks.note_exit(BacklogRemovalReason::End(NoLongerOwedReason::Expired), client, || of(&[2]));
-        blocks.note_exit(lost, BacklogReceiver::Node("n"), CountedPublishIds::default);
-        assert_eq!((blocks.losses.take_new().len(), blocks.losses.unshared().unseen.messages), (0, 0));
-        blocks.note_exit(lost, client, || of(&[3, 4]));
-        blocks.note_exit(lost, client, || of(&[5, 9]));
-        let [loss] = &blocks.losses.take_new()[..] else { panic!("one receiver has one loss") };
+        blocks.note_messages_removed(BacklogRemovalReason::Receipt, client, || of(&[1]));
+        blocks.note_messages_removed(BacklogRemovalReason::End(NoLongerOwedReason::Expired), client, || {
+            of(&[2])
+        });
+        blocks.note_messages_removed(lost, BacklogReceiver::Node("n"), CountedPublishIds::default);
+        assert_eq!((blocks.losses.take_unreported().len(), blocks.losses.unshared().unseen.messages), (0, 0));
+        blocks.note_messages_removed(lost, client, || of(&[3, 4]));
+        blocks.note_messages_removed(lost, client, || of(&[5, 9]));
+        let [loss] = &blocks.losses.take_unreported()[..] else { panic!("one receiver has one loss") };
         assert_eq!((loss.receiver.as_deref(), &*loss.publishes.to_string()), (Some("c"), "a:3-5 a:9"));
         assert_eq!(blocks.losses.unshared().unseen.messages, 4);
     }

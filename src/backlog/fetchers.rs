@@ -27,7 +27,7 @@ impl BacklogLoaderCount {
 
 impl BacklogLoadShare {
     /// Returns this client's share of `window` (bytes or messages). It shrinks as more clients load backlogs from disk.
-    pub fn part_of(&self, window: usize) -> usize {
+    pub fn share_of_window(&self, window: usize) -> usize {
         let fetchers = Arc::strong_count(&self.0) - 1;
         window.div_ceil(fetchers.div_ceil(FULL_WINDOW_LOADERS_MAX).clamp(1, LOAD_WINDOW_DIVISOR_MAX))
     }
@@ -43,7 +43,7 @@ mod tests {
         let first = fetchers.join();
         let with_others = |others, window| {
             let _others = Vec::from_iter((0..others).map(|_| fetchers.join()));
-            first.part_of(window)
+            first.share_of_window(window)
         };
         assert_eq!([1, 3, 1000, 0].map(|others| with_others(others, 1024)), [1024, 512, 128, 1024]);
         assert_eq!(with_others(1000, 1), 1);

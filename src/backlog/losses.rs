@@ -215,7 +215,7 @@ impl LossReason {
 }
 
 impl Losses {
-    /// Counts a loss, with whether it is certain. Only [`Blocks::note_exit`](super::BlockStore::note_exit) calls this.
+    /// Counts a loss, with whether it is certain. Only [`Blocks::note_messages_removed`](super::BlockStore::note_messages_removed) calls this.
     pub(super) fn add(
         &self,
         reason @ (_, is_certain): (LossReason, bool),
@@ -246,7 +246,7 @@ impl Losses {
     }
 
     /// Takes the losses that have not been reported yet.
-    pub fn take_new(&self) -> Vec<ReceiverLoss> {
+    pub fn take_unreported(&self) -> Vec<ReceiverLoss> {
         let loss = |(((reason, is_certain), receiver), publishes)| ReceiverLoss {
             reason,
             is_certain,
@@ -263,7 +263,7 @@ impl Losses {
 
     /// Takes the losses that are not in the replicated set yet, to write them there or because an operator has cleared
     /// them.
-    pub fn take_unshared(&self) -> LossReport {
+    pub fn take_unreplicated(&self) -> LossReport {
         let mut ledger = self.0.lock();
         ledger.is_unsaved |= ledger.unshared.unseen.messages > 0;
         std::mem::take(&mut ledger.unshared)

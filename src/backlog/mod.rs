@@ -11,7 +11,7 @@
 //! | [`MessageRun`] | some hundred further messages. It says in which block each of them is, and has no bodies |
 //! | block | the bodies of messages, with a name that is the same on all nodes. It never changes |
 //! | [`BlockStore`] | all blocks of a node, in its data directory or else in memory, and the node's budgets |
-//! | [`BacklogRemovalReason`] | why messages are removed: a receipt, an end or a loss. [`BlockStore::note_exit`] takes it |
+//! | [`BacklogRemovalReason`] | why messages are removed: a receipt, an end or a loss. [`BlockStore::note_messages_removed`] takes it |
 //!
 //! Runs are small, so they are stored, replicated and moved with their session. Blocks travel separately: a node that
 //! has a run and lacks one of its blocks fetches the block from any node that has it. This module knows nothing of

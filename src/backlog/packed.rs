@@ -55,14 +55,14 @@ impl<T: BacklogEntry> PackedBacklog<T> {
     /// Returns the backlog, and apart from it the entries that have no number yet.
     pub fn unpack(mut self) -> (Backlog<T>, Vec<T>) {
         let (mut backlog, mut links) = (Backlog::new(), self.links.into_iter());
-        decode_message_runs(&self.runs).for_each(|run| backlog.insert_run(run.with_links(&mut links)));
+        decode_message_runs(&self.runs).for_each(|run| backlog.insert_run(run.with_block_refs(&mut links)));
         let new = self.loose.split_off(first_unnumbered(&self.loose));
         self.loose.into_iter().for_each(|entry| backlog.push(entry));
         backlog.charge = Some(self.charge);
         (backlog, new)
     }
 
-    /// Returns whether a further entry leaves the backlog short, with less than `run_bytes` in memory.
+    /// Returns whether a further entry leaves the backlog short, with less than `bytes_per_message_run` in memory.
     pub fn has_room(&self, entry: &T, run_bytes: usize) -> bool {
         self.loose.len() < PACKED_BACKLOG_ENTRIES_MAX && self.loose_bytes() + entry.size() < run_bytes
     }
@@ -71,8 +71,8 @@ impl<T: BacklogEntry> PackedBacklog<T> {
     /// far. At the full size for each, one publish to a fleet would seem to exceed the budget, and move all backlogs
     /// into blocks at once.
     pub fn push(&mut self, entry: T, holders: usize) {
-        if let Some(at) = entry.sealable().and_then(|message| message.expires_at) {
-            self.expires_ms = self.expires_ms.min(InstantWallConverter::read().to_wall_ms(at));
+        if let Some(at) = entry.message_for_block().and_then(|message| message.expires_at) {
+            self.expires_ms = self.expires_ms.min(InstantWallConverter::read().to_future_wall_ms(at));
         }
         (self.len, self.bytes) = (self.len + 1, self.bytes + entry.size());
         self.charge.set(self.loose_bytes() + (entry.size() / holders + size_of::<T>()).min(entry.size()));
@@ -88,7 +88,7 @@ impl<T: BacklogEntry> PackedBacklog<T> {
     /// Returns whether a newly appended entry, which has no number yet, duplicates a publish that is earlier in the
     /// backlog.
     pub fn repeats_a_publish(&self) -> bool {
-        let names = || self.loose.iter().map(|entry| entry.sealable()?.publish);
+        let names = || self.loose.iter().map(|entry| entry.message_for_block()?.publish);
         let mut new = names()
             .enumerate()
             .skip(first_unnumbered(&self.loose))

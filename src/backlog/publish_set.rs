@@ -52,7 +52,7 @@ impl PublishSet {
     }
 
     /// Returns the numbers of an origin's publishes, the highest first.
-    fn newest_of(&self, origin: u64) -> impl Iterator<Item = u64> {
+    fn numbers_newest_first(&self, origin: u64) -> impl Iterator<Item = u64> {
         self.0.get(&origin).into_iter().flat_map(|numbers| numbers.iter().rev())
     }
 

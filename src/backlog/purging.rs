@@ -7,7 +7,9 @@ use crate::machine::clock::InstantWallConverter;
 impl MessageRun {
     /// Returns whether all messages of the run have expired. Forward jumps of the clock (`steps`) do not count.
     pub fn is_expired(&self, clocks: InstantWallConverter, steps: &ClockSteps) -> bool {
-        self.times().expired_ms.is_some_and(|at| at.saturating_add(steps.skipped(self)) <= clocks.wall_ms)
+        self.times()
+            .expired_ms
+            .is_some_and(|at| at.saturating_add(steps.skipped_ms_since_queued(self)) <= clocks.wall_ms)
     }
 }
 
@@ -15,8 +17,10 @@ impl<T: BacklogEntry> Backlog<T> {
     /// Returns the messages that have expired at this time. A stored group of messages counts only if all of it has
     /// expired.
     pub fn expired(&self, at: InstantWallConverter, steps: &ClockSteps) -> CountedPublishIds {
-        let loose =
-            self.loose().iter().filter(|it| it.sealable().is_some_and(|message| message.is_expired(at.now)));
+        let loose = self
+            .loose()
+            .iter()
+            .filter(|it| it.message_for_block().is_some_and(|message| message.is_expired(at.now)));
         let mut expired: CountedPublishIds = loose.map(|entry| entry.describe().0).collect();
         self.unloaded_from(0)
             .filter(|run| run.is_expired(at, steps))
@@ -26,7 +30,7 @@ impl<T: BacklogEntry> Backlog<T> {
 
     /// Returns whether the backlog may have messages that have expired, or whose stored bodies are lost.
     pub fn may_need_purge(&self, clocks: InstantWallConverter) -> bool {
-        self.has_runs() || self.expired(clocks, &ClockSteps::default()).count() > 0
+        self.has_messages_in_blocks() || self.expired(clocks, &ClockSteps::default()).count() > 0
     }
 
     /// Removes the messages whose blocks no node has, and returns them.

@@ -49,7 +49,7 @@ impl BlockStore {
             && run.blocks().iter().all(|it| self.place(it.name()).0 == BlockLocation::Disk)
         {
             let (blocks, run, _permit) = (self.clone(), run.clone(), self.reads.0.acquire().await);
-            if let Ok(Some(loaded)) = spawn_blocking(move || blocks.load_now(&run)).await {
+            if let Ok(Some(loaded)) = spawn_blocking(move || blocks.load_blocking(&run)).await {
                 return loaded;
             }
         }
@@ -57,13 +57,13 @@ impl BlockStore {
         for block in run.blocks() {
             blocks.push(self.read(block.name()).await);
         }
-        LoadedMessageRun { skipped_ms: self.clock.steps().skipped(&run), run, blocks }
+        LoadedMessageRun { skipped_ms: self.clock.steps().skipped_ms_since_queued(&run), run, blocks }
     }
 
     /// Like [`BlockStore::load`], but blocks the thread. Returns `None` if a block has still to be fetched.
-    pub fn load_now(&self, run: &MessageRun) -> Option<LoadedMessageRun> {
+    pub fn load_blocking(&self, run: &MessageRun) -> Option<LoadedMessageRun> {
         let read = |name| {
-            self.read_now(name)
+            self.read_blocking(name)
                 .map(Some)
                 .or_else(|| (self.place(name).0 == BlockLocation::Lost).then_some(None))
         };
@@ -71,7 +71,7 @@ impl BlockStore {
         Some(LoadedMessageRun {
             run: run.clone(),
             blocks: blocks?,
-            skipped_ms: self.clock.steps().skipped(run),
+            skipped_ms: self.clock.steps().skipped_ms_since_queued(run),
         })
     }
 
@@ -111,10 +111,10 @@ impl BlockStore {
     /// Returns the bytes of a block if this node has it.
     pub async fn read_here(self: &Arc<Self>, name: u64) -> Option<Bytes> {
         let (BlockLocation::Disk | BlockLocation::Unreadable, None) = self.place(name) else {
-            return self.read_now(name);
+            return self.read_blocking(name);
         };
         let (blocks, _permit) = (self.clone(), self.reads.0.acquire().await.ok()?);
-        spawn_blocking(move || blocks.read_now(name)).await.ok()?
+        spawn_blocking(move || blocks.read_blocking(name)).await.ok()?
     }
 
     /// Returns whether this node has a block, as far as it knows without reading it.
@@ -124,7 +124,7 @@ impl BlockStore {
 
     /// Reads a block from memory or disk, blocking the thread. Only a wrong checksum or a missing file marks the block
     /// as damaged. Other I/O errors say nothing about its content, so it can be read again.
-    fn read_now(&self, name: u64) -> Option<Bytes> {
+    fn read_blocking(&self, name: u64) -> Option<Bytes> {
         let (place, bytes) = self.place(name);
         if !place.is_on_disk() || bytes.is_some() {
             return bytes;

@@ -76,7 +76,7 @@ impl FormerRetentionLimits {
 
     /// Returns the limits in force for a history or queue: the loosest of `present` and those replaced in the last
     /// hour.
-    pub fn relax(
+    pub fn loosest_recent_limits(
         &self,
         (table, name): (RetentionConfigTable, &str),
         present: Retention,

@@ -120,12 +120,12 @@ impl MessageRun {
     }
 
     /// Gives a decoded run its former block references back, taking as many from `links` as it has blocks.
-    pub(super) fn with_links(self, links: &mut impl Iterator<Item = BlockRef>) -> MessageRun {
+    pub(super) fn with_block_refs(self, links: &mut impl Iterator<Item = BlockRef>) -> MessageRun {
         MessageRun { links: links.take(self.head.blocks.len()).collect(), head: self.head }
     }
 
     /// Returns the run without references to its blocks.
-    pub fn unlinked(&self) -> MessageRun {
+    pub fn without_block_refs(&self) -> MessageRun {
         MessageRun { head: self.head.clone(), links: Arc::new([]) }
     }
 
@@ -272,7 +272,7 @@ impl MessageRunBuilder {
         if head.count == 0 {
             (head.first, head.times) = (stub.number, stub.times);
         }
-        head.times = head.times.with(stub.times);
+        head.times = head.times.merged_with(stub.times);
         (head.last, head.count, head.bytes) =
             (stub.number, head.count + 1, head.bytes.saturating_add(stub.size));
         head.is_doubtful |= stub.is_doubtful;
@@ -295,12 +295,12 @@ impl MessageRunBuilder {
             how: index_of_or_push(&mut head.hows, |it| **it == *stub.how, || stub.how.to_vec()),
         };
         match &mut self.open {
-            Some(open) if open.goes_on_with(&next) => open.count += 1,
-            _ => self.begin(Some(next)),
+            Some(open) if open.is_continued_by(&next) => open.count += 1,
+            _ => self.replace_open_span(Some(next)),
         }
     }
 
-    fn begin(&mut self, next: Option<ConsecutiveMessages>) {
+    fn replace_open_span(&mut self, next: Option<ConsecutiveMessages>) {
         if let Some(span) = std::mem::replace(&mut self.open, next) {
             // Writing to memory what serde can express does not fail.
             self.head.spans = postcard::to_extend(&span, std::mem::take(&mut self.head.spans))
@@ -309,7 +309,7 @@ impl MessageRunBuilder {
     }
 
     fn finish(mut self) -> Option<MessageRun> {
-        self.begin(None);
+        self.replace_open_span(None);
         self.head.blocks = self.links.iter().map(|block| (block.name(), block.size() as u32)).collect();
         self.head.spans.shrink_to_fit();
         (self.head.count > 0).then(|| MessageRun { head: Arc::new(self.head), links: self.links.into() })
@@ -326,7 +326,7 @@ fn index_of_or_push<T>(all: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl F
 }
 
 impl ConsecutiveMessages {
-    fn goes_on_with(&self, next: &ConsecutiveMessages) -> bool {
+    fn is_continued_by(&self, next: &ConsecutiveMessages) -> bool {
         let (count, publish) =
             (self.count, self.publish.map(|(origin, from)| (origin, from + u64::from(self.count))));
         (self.offset + u64::from(count), self.block, self.index + count, self.how, publish)
@@ -335,7 +335,7 @@ impl ConsecutiveMessages {
 }
 
 impl MessageRunTimes {
-    fn with(self, other: MessageRunTimes) -> MessageRunTimes {
+    fn merged_with(self, other: MessageRunTimes) -> MessageRunTimes {
         MessageRunTimes {
             oldest_ms: self.oldest_ms.min(other.oldest_ms),
             newest_ms: self.newest_ms.max(other.newest_ms),

@@ -51,12 +51,17 @@ impl SavedMessageRuns {
 
     /// Returns whether the runs of a backlog may differ from the stored ones.
     pub fn is_behind<T: BacklogEntry>(&self, backlog: &Backlog<T>) -> bool {
-        self.revision.map_or(backlog.has_runs() || !self.runs.is_empty(), |it| it != backlog.revision())
+        self.revision.map_or(backlog.has_messages_in_blocks() || !self.runs.is_empty(), |it| {
+            it != backlog.run_list_revision()
+        })
     }
 
     /// Compares a backlog with the stored runs. Returns the difference, and treats it as written.
     pub fn update<T: BacklogEntry>(&mut self, backlog: &Backlog<T>) -> MessageRunChanges {
-        let steps = self.revision.replace(backlog.revision()).map(|it| backlog.revision().wrapping_sub(it));
+        let steps = self
+            .revision
+            .replace(backlog.run_list_revision())
+            .map(|it| backlog.run_list_revision().wrapping_sub(it));
         if steps == Some(0) {
             return MessageRunChanges::default();
         }

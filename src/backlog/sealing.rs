@@ -33,7 +33,7 @@ impl<'a> SharedBlockBuilder<'a> {
 
     /// Adds the bodies of a backlog's entries, unless these are worth a block of their own.
     pub fn add<T: BacklogEntry>(&mut self, entries: &[T]) {
-        let messages = || entries.iter().filter_map(T::sealable);
+        let messages = || entries.iter().filter_map(T::message_for_block);
         if messages().map(|it| body_bytes(it)).sum::<usize>() * BLOCK_REUSE_SHARE_DIVISOR
             >= shared_block_full_bytes(self.blocks)
         {
@@ -65,7 +65,7 @@ impl<'a> SharedBlockBuilder<'a> {
 }
 
 fn shared_block_full_bytes(blocks: &BlockStore) -> usize {
-    SHARED_BLOCK_FULL_BYTES.min(blocks.budget().run_bytes() / 2)
+    SHARED_BLOCK_FULL_BYTES.min(blocks.budget().bytes_per_message_run() / 2)
 }
 
 /// Returns whether a short backlog may refer to a block for a single message.
@@ -89,7 +89,7 @@ fn create_block(
 }
 
 impl<T: BacklogEntry> Backlog<T> {
-    /// Returns whether it is worth moving entries into a block: `run_bytes` are new, and in memory beyond `window`
+    /// Returns whether it is worth moving entries into a block: `bytes_per_message_run` are new, and in memory beyond `window`
     /// bytes.
     #[inline]
     pub fn has_run_to_seal(&self, window: usize, run_bytes: usize) -> bool {
@@ -112,14 +112,14 @@ impl<T: BacklogEntry> Backlog<T> {
             left = if is_next { left.saturating_sub(entry.size()) } else { left };
             let number = entry.number();
             let is_within_run = || self.run_from(number).is_some_and(|run| run.first() < number);
-            match is_next || entry.is_loaded() || entry.sealable().is_none() || is_within_run() {
+            match is_next || entry.is_loaded() || entry.message_for_block().is_none() || is_within_run() {
                 true => self.loose.push_back(entry),
                 false => sealed.push(entry),
             }
         }
         self.loose_bytes -= sealed.iter().map(T::size).sum::<usize>();
-        self.refund();
-        let (mut rest, run_bytes) = (&sealed[..], blocks.budget().run_bytes());
+        self.release_freed_budget();
+        let (mut rest, run_bytes) = (&sealed[..], blocks.budget().bytes_per_message_run());
         while let Some(first) = rest.first() {
             let (end, mut bytes) = (self.run_from(first.number()).map_or(u64::MAX, MessageRun::first), 0);
             let fits = |entry: &&T| {
@@ -144,7 +144,7 @@ fn store_bodies_in_blocks<'a, T: BacklogEntry>(
     is_shared: bool,
     clocks: InstantWallConverter,
 ) -> Vec<MessageStub> {
-    let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.sealable()?)));
+    let messages = || entries.iter().filter_map(|entry| Some((entry, &**entry.message_for_block()?)));
     let mut used: BTreeMap<u64, usize> = BTreeMap::new();
     for (_, message) in messages() {
         let size = body_bytes(message);
@@ -174,7 +174,7 @@ fn store_bodies_in_blocks<'a, T: BacklogEntry>(
         message.in_block.set(block.name(), index);
         let (publish, how, since) = entry.describe();
         let since_ms = clocks.to_past_wall_ms(since.unwrap_or(clocks.now));
-        let expired_ms = message.expires_at.map(|at| clocks.to_wall_ms(at));
+        let expired_ms = message.expires_at.map(|at| clocks.to_future_wall_ms(at));
         let times = MessageRunTimes { oldest_ms: since_ms, newest_ms: since_ms, expired_ms };
         let size = u32::try_from(entry.size()).unwrap_or(u32::MAX);
         Some(MessageStub {

@@ -35,7 +35,7 @@ fn sealed(messages: &[Arc<Message>], blocks: &BlockStore) -> Backlog<QueuedMessa
 /// Removes the oldest message, which may have to be loaded. Returns the number in its payload.
 fn take(backlog: &mut Backlog<QueuedMessage>, blocks: &BlockStore) -> Option<u64> {
     if let Some(run) = backlog.poll_load(0, 1) {
-        let (entries, lost) = blocks.load_now(&run).unwrap().entries(InstantWallConverter::read());
+        let (entries, lost) = blocks.load_blocking(&run).unwrap().entries(InstantWallConverter::read());
         assert!(lost.count() == 0 && backlog.handle_loaded(&run, entries));
     }
     let taken = backlog.pop()?;
@@ -108,7 +108,7 @@ fn a_backlog_is_a_list() {
         }
         assert_eq!(std::iter::from_fn(|| take(&mut backlog, &blocks)).collect::<VecDeque<_>>(), list);
         saved.update(&backlog);
-        blocks.delete(blocks.unused().iter().map(|block| block.name));
+        blocks.delete(blocks.mark_and_list_unused().iter().map(|block| block.name));
         assert_eq!((backlog.bytes(), blocks.has_any()), (0, false));
     }
 }
@@ -120,7 +120,7 @@ fn a_body_is_written_once_however_many_wait_for_it() {
     let once = blocks.usage();
     let mut second = sealed(&messages, &blocks);
     drop(first);
-    assert_eq!((blocks.unused().len(), blocks.usage()), (0, once));
+    assert_eq!((blocks.mark_and_list_unused().len(), blocks.usage()), (0, once));
     assert!(std::iter::from_fn(|| take(&mut second, &blocks)).eq(1..=50));
 }
 
@@ -130,9 +130,10 @@ fn a_run_from_another_node_waits_for_its_block() {
     let backlog = sealed(&[message(1), message(2)], &there);
     let written = postcard::to_stdvec(backlog.runs().next().unwrap()).unwrap();
     let run = postcard::from_bytes::<MessageRun>(&written).unwrap().link(&here).unwrap();
-    assert!(here.load_now(&run).is_none());
+    assert!(here.load_blocking(&run).is_none());
     here.give_up(here.next_missing().unwrap());
-    let (entries, lost) = here.load_now(&run).unwrap().entries::<QueuedMessage>(InstantWallConverter::read());
+    let (entries, lost) =
+        here.load_blocking(&run).unwrap().entries::<QueuedMessage>(InstantWallConverter::read());
     assert_eq!((entries.len(), &lost), (0, &backlog.publishes(0..=u64::MAX)));
     assert_eq!(lost.count(), 2);
 

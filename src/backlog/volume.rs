@@ -27,24 +27,24 @@ impl DiskSpace {
 
     /// Returns how many bytes of message blocks fit on the volume without causing publishes to be refused.
     pub fn room(self) -> usize {
-        let spared = self.needed() / 4 * 5 + BLOCK_FILE_OVERHEAD_MAX.min(self.capacity() / 8);
+        let spared = self.required_free_bytes() / 4 * 5 + BLOCK_FILE_OVERHEAD_MAX.min(self.capacity() / 8);
         let room = self.free.saturating_add(self.blocks).saturating_sub(spared) / 3 * 2;
         usize::try_from(room.max(RECLAIMABLE_DISK_BYTES_MIN)).unwrap_or(usize::MAX)
     }
 
     /// Returns whether free space is so short that publishes have to be refused. Blocks take `used` bytes, of which
     /// `records` bytes are history records that can be deleted to make room.
-    pub fn is_short(self, used: usize, records: usize) -> bool {
+    pub fn is_low_on_space(self, used: usize, records: usize) -> bool {
         let coming = if records > 0 {
             self.blocks.saturating_sub(used.saturating_sub(records) as u64 + RECLAIMABLE_DISK_BYTES_MIN)
         } else {
             0
         };
-        self.free.saturating_add(coming) < self.needed()
-            || self.free < self.needed().min(RECLAIMABLE_DISK_BYTES_MIN)
+        self.free.saturating_add(coming) < self.required_free_bytes()
+            || self.free < self.required_free_bytes().min(RECLAIMABLE_DISK_BYTES_MIN)
     }
 
-    fn needed(self) -> u64 {
+    fn required_free_bytes(self) -> u64 {
         FREE_DISK_BYTES_MIN.min(self.capacity() / 4)
     }
 }
@@ -52,7 +52,7 @@ impl DiskSpace {
 impl BlockStore {
     /// Measures the volume of the data directory. Asks the system for the free bytes unless `free` is given. Returns
     /// `None` without a data directory, or if the system does not tell.
-    pub fn volume(&self, free: Option<u64>) -> Option<DiskSpace> {
+    pub fn measure_disk_space(&self, free: Option<u64>) -> Option<DiskSpace> {
         let state = self.disk.get()?.upgrade()?;
         Some(DiskSpace {
             free: free.or_else(|| state.free_bytes())?,

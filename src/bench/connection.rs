@@ -131,11 +131,11 @@ impl BenchConnection {
             receive_maximum: u16::MAX,
             had_session: false,
         };
-        connection.greet(plan, client_id, clean_start).await?;
+        connection.mqtt_handshake(plan, client_id, clean_start).await?;
         Ok(connection)
     }
 
-    async fn greet(
+    async fn mqtt_handshake(
         &mut self,
         plan: &BenchPlan,
         client_id: &str,

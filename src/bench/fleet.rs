@@ -113,7 +113,9 @@ impl FleetBench {
             let (fleet, next) = (self.clone(), next.clone());
             spawn_in(&mut tasks, async move {
                 match step {
-                    FleetBenchStep::Enroll | FleetBenchStep::Return => fleet.visit_all(step, &next).await,
+                    FleetBenchStep::Enroll | FleetBenchStep::Return => {
+                        fleet.run_step_for_devices(step, &next).await
+                    }
                     FleetBenchStep::Command | FleetBenchStep::Broadcast => {
                         fleet.publish_all(step, task).await
                     }
@@ -131,7 +133,7 @@ impl FleetBench {
         Ok(FleetStepReport { step, count: all.count, seconds, times_us, faults: all.faults })
     }
 
-    async fn visit_all(
+    async fn run_step_for_devices(
         &self,
         step: FleetBenchStep,
         next: &AtomicUsize,
@@ -142,8 +144,8 @@ impl FleetBench {
         {
             let began = Instant::now();
             match step {
-                FleetBenchStep::Enroll => self.enroll(device).await?,
-                _ => part.faults.add(self.come_back(device).await?),
+                FleetBenchStep::Enroll => self.create_subscribed_session(device).await?,
+                _ => part.faults.add(self.reconnect_and_verify(device).await?),
             }
             part.times.record(began.elapsed());
             part.count += 1;
@@ -173,14 +175,14 @@ impl FleetBench {
         BenchConnection::open_session(plan, address, &id, true, clean_start).await
     }
 
-    async fn enroll(&self, device: usize) -> Result<(), BenchClientError> {
+    async fn create_subscribed_session(&self, device: usize) -> Result<(), BenchClientError> {
         let mut connection = self.connect(device, device, true).await?;
         let filters = [Some(device), None].map(|to| self.topic_of(to));
         connection.subscribe(&filters[..1 + usize::from(self.broadcasts > 0)], QoS::AtLeastOnce).await?;
         connection.leave(|_| {}).await
     }
 
-    async fn come_back(&self, device: usize) -> Result<GuaranteeViolations, BenchClientError> {
+    async fn reconnect_and_verify(&self, device: usize) -> Result<GuaranteeViolations, BenchClientError> {
         let mut connection = self.connect(device, device + 1, false).await?;
         let (commands, all) = (self.commands as usize, (self.commands + self.broadcasts) as usize);
         let mut inbox =

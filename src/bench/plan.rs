@@ -147,7 +147,7 @@ impl BenchPlan {
     }
 
     /// Returns the number of messages of a publisher, if it is limited.
-    pub fn count_of(&self, publisher: usize) -> Option<u64> {
+    pub fn message_limit_of(&self, publisher: usize) -> Option<u64> {
         let (publishers, publisher) = (self.publishers as u64, publisher as u64);
         self.count.map(|count| count / publishers + u64::from(publisher < count % publishers))
     }

@@ -94,7 +94,7 @@ impl BenchPublisher {
             messages: BenchMessages::new(plan, number)?,
             unacknowledged: Unacknowledged::new(ids),
             limits: PublisherLimits {
-                count: plan.count_of(number).unwrap_or(u64::MAX),
+                count: plan.message_limit_of(number).unwrap_or(u64::MAX),
                 schedule: plan.rate.map(|rate| PublishSchedule::new(rate, number, plan.publishers)),
                 receivers: plan.receivers() as u64,
                 window: plan.window as u64,
@@ -127,7 +127,7 @@ impl BenchPublisher {
             if publishes {
                 let now = Instant::now();
                 let room = self.room();
-                let due = self.due(start, now);
+                let due = self.due_message_count(start, now);
                 self.send(room.min(due), start, slack, now);
                 // If the next message waits only for the timer, the timer's delay is not the broker's.
                 let is_ready = due == 0 && room > 0 && self.connection.is_written();
@@ -200,7 +200,7 @@ impl BenchPublisher {
     }
 
     /// Returns how many messages are due by the rate.
-    fn due(&self, start: Instant, now: Instant) -> u64 {
+    fn due_message_count(&self, start: Instant, now: Instant) -> u64 {
         let Some(schedule) = self.limits.schedule else { return u64::MAX };
         schedule.due(now.saturating_duration_since(start)).saturating_sub(self.sent)
     }
@@ -221,7 +221,7 @@ impl BenchPublisher {
                 Some(due) => self.clock.unix_nanos((due + slack).min(now)),
                 None => now_nanos,
             };
-            let packet_id = self.unacknowledged.begin(now);
+            let packet_id = self.unacknowledged.allocate_packet_id(now);
             self.messages.append(self.sent, sent, packet_id, &mut self.connection.output);
             self.sent += 1;
         }
@@ -235,7 +235,7 @@ impl BenchPublisher {
         let now = Instant::now();
         let mut latency = flow.latency.lock();
         let mut done = |ack: &Ack<'_>, unacknowledged: &mut Unacknowledged| {
-            let began = unacknowledged.end(ack.packet_id)?;
+            let began = unacknowledged.release_packet_id(ack.packet_id)?;
             latency.record(now.saturating_duration_since(began));
             acknowledged += u64::from(!ack.reason.is_error());
             refused += u64::from(ack.reason.is_error());
@@ -334,13 +334,13 @@ impl Unacknowledged {
         self.free.len() == self.began.len()
     }
 
-    fn begin(&mut self, now: Instant) -> Option<PacketId> {
+    fn allocate_packet_id(&mut self, now: Instant) -> Option<PacketId> {
         let packet_id = self.free.pop()?;
         self.began[usize::from(packet_id.get()) - 1] = Some(now);
         Some(packet_id)
     }
 
-    fn end(&mut self, packet_id: PacketId) -> Result<Instant, BenchClientError> {
+    fn release_packet_id(&mut self, packet_id: PacketId) -> Result<Instant, BenchClientError> {
         let began = self.began.get_mut(usize::from(packet_id.get()) - 1).and_then(Option::take);
         let began = began.ok_or(BenchClientError::Protocol("it acknowledged a message that was not sent"))?;
         self.free.push(packet_id);

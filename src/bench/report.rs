@@ -155,11 +155,11 @@ impl BenchReport {
             unexpected: sums.unexpected,
             broken: Vec::new(),
         };
-        report.broken = report.find_broken(plan, counts);
+        report.broken = report.find_violations(plan, counts);
         report
     }
 
-    fn find_broken(&self, plan: &BenchPlan, counts: &ReportCounts) -> Vec<String> {
+    fn find_violations(&self, plan: &BenchPlan, counts: &ReportCounts) -> Vec<String> {
         let mut broken = Vec::new();
         let mut find = |count: u64, what: &str| {
             if count > 0 {

@@ -99,7 +99,7 @@ impl BenchRun {
             BenchTopology::Pairs | BenchTopology::Fleet => {
                 SubscriberTally::new(plan.run, subscriber as u32, 1)
             }
-            BenchTopology::Subscribe => SubscriberTally::of_others(),
+            BenchTopology::Subscribe => SubscriberTally::for_external_publishers(),
             BenchTopology::FanOut | BenchTopology::Share | BenchTopology::Publish | BenchTopology::Idle => {
                 SubscriberTally::new(plan.run, 0, plan.publishers)
             }
@@ -225,14 +225,14 @@ impl BenchRun {
         let (mut received, mut last_news) = (0, start);
         loop {
             tokio::select! {
-                Some(ended) = publishing.join_next() => self.note_end(ended),
-                Some(ended) = receiving.join_next() => self.note_end(ended),
+                Some(ended) = publishing.join_next() => self.note_client_ended(ended),
+                Some(ended) = receiving.join_next() => self.note_client_ended(ended),
                 () = &mut stop, if !stopped => {
                     stopped = true;
                     let _ = stop_publishing.send(true);
                 }
                 () = &mut end, if !stopped => stopped = true,
-                _ = ticks.tick() => self.tell(plan, start, publishing.len() + receiving.len(), tell),
+                _ = ticks.tick() => self.emit_progress(plan, start, publishing.len() + receiving.len(), tell),
                 _ = looks.tick() => {}
             }
             let now = Instant::now();
@@ -247,7 +247,10 @@ impl BenchRun {
             }
             let Some(finished) = finished else { continue };
             let silent_since = last_news.max(finished);
-            if received >= self.owed(plan) || receiving.is_empty() || now - silent_since >= plan.patience {
+            if received >= self.expected_deliveries(plan)
+                || receiving.is_empty()
+                || now - silent_since >= plan.patience
+            {
                 break;
             }
         }
@@ -258,12 +261,12 @@ impl BenchRun {
         self.counts.receiving = last_news - start;
         let _ = end_all.send(true);
         while let Some(ended) = receiving.join_next().await {
-            self.note_end(ended);
+            self.note_client_ended(ended);
         }
         Ok(())
     }
 
-    fn note_end(&mut self, ended: Result<Result<(), BenchClientError>, tokio::task::JoinError>) {
+    fn note_client_ended(&mut self, ended: Result<Result<(), BenchClientError>, tokio::task::JoinError>) {
         match ended {
             Ok(Ok(())) => {}
             Ok(Err(error)) => self.counts.lost.push(error.to_string()),
@@ -286,12 +289,12 @@ impl BenchRun {
     }
 
     /// Returns the number of deliveries that the sent messages need.
-    fn owed(&self, plan: &BenchPlan) -> u64 {
+    fn expected_deliveries(&self, plan: &BenchPlan) -> u64 {
         let refused: u64 = self.flows.iter().map(|flow| flow.refused.load(Ordering::Relaxed)).sum();
         (self.sent() - refused) * plan.receivers() as u64
     }
 
-    fn sums(&self) -> (ReceivedTotals, Histogram) {
+    fn subscriber_totals(&self) -> (ReceivedTotals, Histogram) {
         let (mut sums, mut latency) = (ReceivedTotals::default(), Histogram::default());
         for tally in &self.tallies {
             tally.lock().add_to(&mut sums, &mut latency);
@@ -299,14 +302,14 @@ impl BenchRun {
         (sums, latency)
     }
 
-    fn tell(
+    fn emit_progress(
         &mut self,
         plan: &BenchPlan,
         start: Instant,
         connections: usize,
         tell: &mut impl FnMut(&BenchProgress),
     ) {
-        let (sums, latency) = self.sums();
+        let (sums, latency) = self.subscriber_totals();
         let sent = self.sent();
         tell(&BenchProgress {
             elapsed: start.elapsed(),
@@ -314,7 +317,7 @@ impl BenchRun {
             published: sent - self.before.2,
             received: sums.received - self.before.0.received,
             latency: LatencyPercentiles::from(&latency.since(&self.before.1)),
-            outstanding: self.owed(plan).saturating_sub(sums.received),
+            outstanding: self.expected_deliveries(plan).saturating_sub(sums.received),
         });
         self.before = (sums, latency, sent);
     }

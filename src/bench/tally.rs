@@ -38,12 +38,12 @@ impl PublisherSubscriberTally {
             self.received += 1;
             return true;
         }
-        self.note_irregular(number)
+        self.note_out_of_sequence(number)
     }
 
-    fn note_irregular(&mut self, number: u64) -> bool {
+    fn note_out_of_sequence(&mut self, number: u64) -> bool {
         if number >= self.next {
-            self.skip_to(number);
+            self.mark_missing_before(number);
             self.received += 1;
             return true;
         }
@@ -68,7 +68,7 @@ impl PublisherSubscriberTally {
     }
 
     /// Marks as missing all numbers from the next expected one to the one before `number`.
-    fn skip_to(&mut self, number: u64) {
+    fn mark_missing_before(&mut self, number: u64) {
         let missing = self.missing.get_or_insert_with(|| Box::new([0; MISSING_BITMAP_WORDS]));
         // Two windows replace all earlier entries. Numbers before them need not be entered.
         let far = (number - self.next).saturating_sub(2 * DUPLICATE_DETECTION_WINDOW);
@@ -138,7 +138,7 @@ impl SubscriberTally {
     }
 
     /// Creates a tally for the messages of another process.
-    pub fn of_others() -> SubscriberTally {
+    pub fn for_external_publishers() -> SubscriberTally {
         SubscriberTally { of_others: true, ..SubscriberTally::default() }
     }
 
@@ -151,7 +151,7 @@ impl SubscriberTally {
         if self.of_others
             && let Some(stamp) = stamp
         {
-            self.meet(stamp);
+            self.add_publisher_if_new(stamp);
         }
         let stream = stamp.and_then(|stamp| {
             let index = stamp.publisher.checked_sub(self.first)?;
@@ -169,7 +169,7 @@ impl SubscriberTally {
     }
 
     /// Adds the publisher of this message if it is new. Its first message is then the next expected one.
-    fn meet(&mut self, stamp: PayloadStamp) {
+    fn add_publisher_if_new(&mut self, stamp: PayloadStamp) {
         self.run = Some(stamp.run);
         let index = stamp.publisher as usize;
         if index >= self.streams.len() && stamp.publisher < EXTERNAL_PUBLISHERS_MAX {
@@ -281,7 +281,7 @@ mod tests {
 
     #[test]
     fn messages_of_another_process_count_from_the_first_one() {
-        let mut tally = SubscriberTally::of_others();
+        let mut tally = SubscriberTally::for_external_publishers();
         for (run, publisher, number) in [(3, 1, 100), (3, 1, 103), (3, 0, 7), (3, 1, 102), (4, 1, 104)] {
             tally.note(&PayloadStamp { run, publisher, number, sent: 0 }.to_bytes(), 0);
         }

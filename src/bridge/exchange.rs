@@ -202,9 +202,9 @@ impl BridgeProtocolState {
         // Acknowledgements go out first. The PINGREQ that tests whether the other broker has a backlog must follow
         // them.
         self.forward(&mut bridge_state.ledger, now);
-        let has_more = self.catch_up.is_busy() && self.poll_catch_up(bridge_state, near, now);
+        let has_more = self.catch_up.is_busy() && self.poll_retained_catch_up(bridge_state, near, now);
         let held_until = self.relay.poll_held(now);
-        if held_until.is_none() && !self.inward.is_behind() && self.catch_up.poll_ping() {
+        if held_until.is_none() && !self.inward.is_behind() && self.catch_up.poll_local_ping() {
             self.relay.ping_local();
         }
         bridge_state.subscriptions.poll(now);
@@ -238,7 +238,7 @@ impl BridgeProtocolState {
         paused_until
     }
 
-    fn poll_catch_up(
+    fn poll_retained_catch_up(
         &mut self,
         bridge_state: &mut BridgeStateAcrossReconnects,
         near: &impl LocalRetained,
@@ -248,7 +248,8 @@ impl BridgeProtocolState {
         let is_quiet = subscriptions.is_answered() && self.catch_up.is_quiet(now);
         if is_quiet && !self.has_asked {
             self.gate.ping();
-            self.is_drained = self.inward.bytes() == 0 && self.releasing == 0 && !self.relay.holds_inward();
+            self.is_drained =
+                self.inward.bytes() == 0 && self.releasing == 0 && !self.relay.loop_test_holds_inbound();
         }
         let has_ended = is_quiet && self.gate.is_ping_answered();
         self.has_asked = is_quiet && !has_ended;
@@ -257,7 +258,7 @@ impl BridgeProtocolState {
         } else {
             RemoteBacklogStatus::Busy
         });
-        self.catch_up.poll_inward(ledger, subscriptions, near, lull, now);
+        self.catch_up.poll_remote_deletions(ledger, subscriptions, near, lull, now);
         for name in std::mem::take(&mut self.catch_up.cleared) {
             let clear = Publish {
                 dup: false,
@@ -275,7 +276,7 @@ impl BridgeProtocolState {
             return false;
         }
         self.backlog = 0;
-        self.catch_up.poll_outward(ledger, near, self.relay.peer().maximum_qos)
+        self.catch_up.poll_local_changes(ledger, near, self.relay.peer().maximum_qos)
     }
 
     fn handle_publish(
@@ -303,7 +304,8 @@ impl BridgeProtocolState {
             source,
         });
         let before = self.relay.counts;
-        match message.is_some_and(|message| self.catch_up.is_repetition(&bridge_state.ledger, message, near))
+        match message
+            .is_some_and(|message| self.catch_up.is_resent_on_subscribe(&bridge_state.ledger, message, near))
         {
             true => self.relay.skip_unchanged(publish),
             false => self.relay.handle_remote(&Packet::Publish(publish.clone()), now)?,
@@ -347,7 +349,7 @@ impl BridgeProtocolState {
         match outcome {
             OutboundPacketOutcome::Answered(_) => {}
             OutboundPacketOutcome::Held => {
-                subject.packet_id.into_iter().for_each(|id| self.outward.handle_held(id));
+                subject.packet_id.into_iter().for_each(|id| self.outward.handle_postponed(id));
                 return tracing::warn!(
                     topic,
                     bytes,
@@ -362,7 +364,7 @@ impl BridgeProtocolState {
                     "the other broker hangs up on a message, so the bridge sets it aside, and it will not arrive: check \
                      the limits and permissions there"
                 );
-                subject.packet_id.into_iter().for_each(|id| self.outward.handle_set_aside(id));
+                subject.packet_id.into_iter().for_each(|id| self.outward.handle_suspect_dropped(id));
                 self.relay.set_aside(qos, subject.packet_id);
             }
         }

@@ -175,7 +175,7 @@ impl BridgeOutboundGate {
         if let Some((subject, _)) =
             self.unanswered.iter().position(is_meant).and_then(|at| self.unanswered.remove(at))
         {
-            self.answer(subject, reason, suspects, now);
+            self.record_remote_answer(subject, reason, suspects, now);
         }
     }
 
@@ -220,7 +220,7 @@ impl BridgeOutboundGate {
     }
 
     /// Returns the bytes of the oldest packet that the other broker has yet to answer.
-    pub fn oldest_unanswered(&self) -> Option<usize> {
+    pub fn oldest_unanswered_bytes(&self) -> Option<usize> {
         let ping = (!self.is_ping_answered()).then_some(PINGREQ.len());
         self.unanswered.front().map(|(subject, _)| subject.bytes).or(ping)
     }
@@ -311,8 +311,8 @@ impl BridgeOutboundGate {
                 self.send(item, suspects, now);
                 self.ping();
             }
-            SuspectPacketSendPlan::Hold => self.hold(item, suspects),
-            SuspectPacketSendPlan::SetAside => self.set_aside(item, suspects),
+            SuspectPacketSendPlan::Hold => self.postpone_suspect(item, suspects),
+            SuspectPacketSendPlan::SetAside => self.drop_suspect(item, suspects),
         }
         true
     }
@@ -335,7 +335,7 @@ impl BridgeOutboundGate {
         }
     }
 
-    fn hold(&mut self, mut item: BridgeOutboundPacket, suspects: &mut DisconnectSuspectPackets) {
+    fn postpone_suspect(&mut self, mut item: BridgeOutboundPacket, suspects: &mut DisconnectSuspectPackets) {
         item.subject.was_held = true;
         self.events.push((item.subject.clone(), OutboundPacketOutcome::Held));
         self.held.push(item);
@@ -354,11 +354,11 @@ impl BridgeOutboundGate {
         };
         if let Some(oldest) = oldest {
             let oldest = self.held.remove(oldest);
-            self.set_aside(oldest, suspects);
+            self.drop_suspect(oldest, suspects);
         }
     }
 
-    fn set_aside(&mut self, item: BridgeOutboundPacket, suspects: &mut DisconnectSuspectPackets) {
+    fn drop_suspect(&mut self, item: BridgeOutboundPacket, suspects: &mut DisconnectSuspectPackets) {
         suspects.forget(item.subject.key);
         self.events.push((item.subject, OutboundPacketOutcome::SetAside));
     }
@@ -372,11 +372,11 @@ impl BridgeOutboundGate {
             .partition(|(subject, pings)| subject.packet_id.is_none() && *pings < self.pings_answered);
         self.unanswered = rest;
         for (subject, _) in confirmed {
-            self.answer(subject, ReasonCode::Success, suspects, now);
+            self.record_remote_answer(subject, ReasonCode::Success, suspects, now);
         }
     }
 
-    fn answer(
+    fn record_remote_answer(
         &mut self,
         subject: OutboundPacketSummary,
         reason: ReasonCode,

@@ -67,7 +67,7 @@ impl ConnAckLimits {
 
     /// Lowers the in-flight limit for a bridge that sends QoS 2 to a 3.1.1 broker, which may silently discard the
     /// excess.
-    pub fn expect_exactly_once(&mut self) {
+    pub fn cap_in_flight_for_qos2(&mut self) {
         if self.peer.version < ProtocolVersion::V500 {
             self.receive_maximum = V311_QOS2_IN_FLIGHT_MAX;
             self.peer.window = self.peer.window.min(V311_QOS2_IN_FLIGHT_MAX.get().into());

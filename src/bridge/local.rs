@@ -86,26 +86,28 @@ impl BridgeLocalSession {
             ));
         }
         if EdgePriorityLane::of_session(&self.id).0 == EdgePriorityLane::Ordinary {
-            self.unsubscribe_others();
+            self.unsubscribe_unconfigured();
         }
-        Ok((was_present, self.broker.sessions.keep_queued(&self.id, goes_out)))
+        Ok((was_present, self.broker.sessions.retain_queued_by_topic(&self.id, goes_out)))
     }
 
     /// Hands the urgent topics from this ordinary session to `urgent`, and takes back topics that are no longer urgent.
     /// Call `prepare` on both sessions first. Returns `false` if the call must be repeated, because other nodes still
     /// replay messages for a session.
-    pub fn divide_with(&self, urgent: Option<&BridgeLocalSession>) -> bool {
+    pub fn reassign_urgent_topics(&self, urgent: Option<&BridgeLocalSession>) -> bool {
         let Broker { sessions, subscriptions, .. } = &*self.broker;
         let Some(client) = sessions.find(&self.id) else { return false };
         // This node may have refused the urgent session, or some of its subscriptions.
         let is_taken =
             |filter: &&String| urgent.is_some_and(|it| subscriptions.is_subscribed(&it.id, filter));
-        let has_diverted = subscriptions
-            .divert(&client, &self.diverted.iter().filter(is_taken).cloned().collect::<Vec<_>>());
+        let has_diverted = subscriptions.divert_to_urgent_session(
+            &client,
+            &self.diverted.iter().filter(is_taken).cloned().collect::<Vec<_>>(),
+        );
         if urgent.is_some_and(BridgeLocalSession::awaits_replay) {
             return false;
         }
-        urgent.inspect(|urgent| urgent.unsubscribe_others());
+        urgent.inspect(|urgent| urgent.unsubscribe_unconfigured());
         has_diverted
     }
 
@@ -127,10 +129,10 @@ impl BridgeLocalSession {
         self.broker.sessions.find(&self.id).is_some_and(|client| client.lock().session.positions().is_some())
     }
 
-    fn unsubscribe_others(&self) {
+    fn unsubscribe_unconfigured(&self) {
         let filters: Vec<&str> =
             self.filters.iter().map(|(filter, _)| filter).chain(&self.diverted).map(String::as_str).collect();
-        for filter in self.broker.subscriptions.keep_subscriptions(&self.id, &filters, clock::now()) {
+        for filter in self.broker.subscriptions.end_subscriptions_except(&self.id, &filters, clock::now()) {
             tracing::info!(
                 client = self.id,
                 filter,
@@ -151,7 +153,7 @@ impl BridgeLocalSession {
     }
 
     /// Queues a PUBLISH of `1` (connected) to the bridge's local state topic, if one is configured.
-    pub fn report_connected(&self, stream: &mut PacketStream) {
+    pub fn publish_connected_state(&self, stream: &mut PacketStream) {
         let retain = self.broker.context.limits().capabilities.retain_available;
         stream.output.extend_from_slice(&state_topic::connected(
             self.state_topic.as_deref(),
@@ -255,7 +257,7 @@ impl BridgeLocalSession {
             }
             tokio::time::sleep(REMOVED_BRIDGE_REPLAY_TIMEOUT / 200).await;
         }
-        self.broker.subscriptions.keep_subscriptions(&self.id, &[], clock::now());
+        self.broker.subscriptions.end_subscriptions_except(&self.id, &[], clock::now());
         match self.backlog() {
             0 => self.end(),
             messages => tracing::warn!(

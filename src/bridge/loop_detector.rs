@@ -101,7 +101,7 @@ impl LoopDetector {
     /// Abandons the current loop test, so that messages are no longer held back, and pauses before the next test.
     pub fn release(&mut self, now: Instant) {
         if self.trial.take().is_some() {
-            self.rest_from(now);
+            self.pause_tests_from(now);
         }
     }
 
@@ -167,7 +167,7 @@ impl LoopDetector {
         }
     }
 
-    fn rest_from(&mut self, now: Instant) {
+    fn pause_tests_from(&mut self, now: Instant) {
         self.next_trial = Some(now + self.rest);
         self.rest = LOOP_TEST_PAUSE_MAX.min(self.rest * 2);
     }

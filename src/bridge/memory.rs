@@ -99,12 +99,12 @@ impl BridgeStateFile {
 
     /// Writes changes, and waits until they are on disk.
     pub async fn flush(&mut self, bridge_state: &mut BridgeStateAcrossReconnects) {
-        self.finish().await;
+        self.await_pending_write().await;
         self.write(bridge_state, clock::now());
-        self.finish().await;
+        self.await_pending_write().await;
     }
 
-    async fn finish(&mut self) {
+    async fn await_pending_write(&mut self) {
         if let Some(writing) = &mut self.writing {
             let _ = writing.await;
             self.writing = None;

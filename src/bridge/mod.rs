@@ -204,7 +204,7 @@ impl BridgeHealthReader {
 
     /// Returns the bridges that have tried to connect, and whether each is connected and has no message older than
     /// `late`.
-    pub fn working(&self, late: Duration) -> BTreeMap<String, bool> {
+    pub fn health_by_bridge(&self, late: Duration) -> BTreeMap<String, bool> {
         let is_late = |bridge: &str, owner: &str| {
             let id = format!("{BRIDGE_CLIENT_ID_PREFIX}{bridge}/{owner}");
             EdgePriorityLane::BOTH
@@ -234,7 +234,7 @@ impl BridgeContext {
     fn count(&self, bridge: &str, counts: relay::BridgeMessageCounts) {
         self.metrics.count(bridge, counts);
         let lost = || CountedPublishIds::unnamed(counts.lost);
-        self.broker.context.blocks.note_exit(
+        self.broker.context.blocks.note_messages_removed(
             BacklogRemovalReason::Loss(LossReason::Bridge),
             BacklogReceiver::Bridge(bridge),
             lost,

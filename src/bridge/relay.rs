@@ -214,7 +214,7 @@ impl BridgeRelay {
     /// Acknowledges a retained message of the other broker without passing it on.
     pub fn skip_unchanged(&mut self, publish: &Publish<'_>) {
         self.counts.unchanged += 1;
-        self.end_delivery(BridgeSide::Remote, publish.qos, publish.packet_id);
+        self.ack_to_sender(BridgeSide::Remote, publish.qos, publish.packet_id);
     }
 
     /// Acknowledges a message of the other broker that is too large or malformed. `bytes` is its beginning, and `len`
@@ -232,7 +232,7 @@ impl BridgeRelay {
                 );
             }
         }
-        self.lose(BridgeSide::Remote, qos, packet_id);
+        self.ack_and_count_lost(BridgeSide::Remote, qos, packet_id);
         true
     }
 
@@ -241,7 +241,11 @@ impl BridgeRelay {
     pub fn set_aside(&mut self, qos: QoS, packet_id: Option<PacketId>) {
         self.counts.set_aside += 1;
         let was_lowered = packet_id.is_some_and(|id| self.outward.lowered.remove(&id));
-        self.lose(BridgeSide::Local, if was_lowered { QoS::ExactlyOnce } else { qos }, packet_id);
+        self.ack_and_count_lost(
+            BridgeSide::Local,
+            if was_lowered { QoS::ExactlyOnce } else { qos },
+            packet_id,
+        );
     }
 
     /// Releases the messages that a loop test has held back for long enough. Returns when the next hold ends.
@@ -252,7 +256,7 @@ impl BridgeRelay {
     }
 
     /// Returns whether a loop test holds back messages from the other broker.
-    pub fn holds_inward(&self) -> bool {
+    pub fn loop_test_holds_inbound(&self) -> bool {
         !self.inward.held.is_empty()
     }
 
@@ -270,16 +274,16 @@ impl BridgeRelay {
                 self.count_outcome(from, ack.reason);
                 let way = if to == BridgeSide::Local { &mut self.outward } else { &mut self.inward };
                 match way.lowered.remove(&ack.packet_id) {
-                    true => self.end_delivery(to, QoS::ExactlyOnce, Some(ack.packet_id)),
-                    false => self.pass_on(to, Packet::PubAck, ack),
+                    true => self.ack_to_sender(to, QoS::ExactlyOnce, Some(ack.packet_id)),
+                    false => self.forward_ack(to, Packet::PubAck, ack),
                 }
             }
             Packet::PubRec(ack) => {
                 self.count_outcome(from, ack.reason);
-                self.pass_on(to, Packet::PubRec, ack);
+                self.forward_ack(to, Packet::PubRec, ack);
             }
-            Packet::PubRel(ack) => self.pass_on(to, Packet::PubRel, ack),
-            Packet::PubComp(ack) => self.pass_on(to, Packet::PubComp, ack),
+            Packet::PubRel(ack) => self.forward_ack(to, Packet::PubRel, ack),
+            Packet::PubComp(ack) => self.forward_ack(to, Packet::PubComp, ack),
             Packet::SubAck(answer) if from == BridgeSide::Local => {
                 for reason in answer.reasons.iter().filter(|reason| reason.is_error()) {
                     tracing::warn!(
@@ -303,7 +307,7 @@ impl BridgeRelay {
         {
             // An older hub would refuse this Sparkplug certificate. After its upgrade, the hub gets the certificate
             // from the comparison of retained messages.
-            return self.end_delivery(from, publish.qos, publish.packet_id);
+            return self.ack_to_sender(from, publish.qos, publish.packet_id);
         }
         let users = &publish.properties.user_properties;
         let (way, back, to) = match from {
@@ -340,15 +344,15 @@ impl BridgeRelay {
             // An unmatched message from this node is a loss, as is one that a hub sent under a former grant. From any
             // other broker it is no loss, because it comes from a subscription that is no longer wanted.
             if !seen && (from == BridgeSide::Local || self.peer.is_hub) {
-                return self.lose(from, publish.qos, publish.packet_id);
+                return self.ack_and_count_lost(from, publish.qos, publish.packet_id);
             }
-            return self.end_delivery(from, publish.qos, publish.packet_id);
+            return self.ack_to_sender(from, publish.qos, publish.packet_id);
         };
         if way.is_loop(topic, publish.payload, now) {
             self.counts.loops += 1;
             // This counts as a loss, because detecting a loop by timing does not prove that the message has arrived
             // before.
-            return self.lose(from, publish.qos, publish.packet_id);
+            return self.ack_and_count_lost(from, publish.qos, publish.packet_id);
         }
         let mut set = PropertySet::clone(&publish.properties);
         set.subscription_identifiers = Vec::new();
@@ -384,14 +388,14 @@ impl BridgeRelay {
         let out = if is_held { &mut way.held } else { out };
         if codec::encode(&Packet::Publish(passed_on), version, limit, out).is_err() {
             self.count_too_large(to, topic.as_str(), publish.payload.len());
-            return self.lose(from, publish.qos, publish.packet_id);
+            return self.ack_and_count_lost(from, publish.qos, publish.packet_id);
         }
         match packet_id {
             Some(id) if qos < publish.qos => drop(way.lowered.insert(id)),
             Some(_) => {}
             None => {
                 self.count_outcome(to, ReasonCode::Success);
-                self.end_delivery(from, publish.qos, publish.packet_id);
+                self.ack_to_sender(from, publish.qos, publish.packet_id);
             }
         }
     }
@@ -407,13 +411,13 @@ impl BridgeRelay {
     }
 
     /// Acknowledges a dropped message to its sender `from`, and counts it as lost if it has QoS 1 or 2.
-    fn lose(&mut self, from: BridgeSide, qos: QoS, packet_id: Option<PacketId>) {
+    fn ack_and_count_lost(&mut self, from: BridgeSide, qos: QoS, packet_id: Option<PacketId>) {
         self.counts.lost += u64::from(packet_id.is_some());
-        self.end_delivery(from, qos, packet_id);
+        self.ack_to_sender(from, qos, packet_id);
     }
 
     /// Acknowledges a message to its sender `from`, when the target side has no matching acknowledgement to forward.
-    fn end_delivery(&mut self, from: BridgeSide, qos: QoS, packet_id: Option<PacketId>) {
+    fn ack_to_sender(&mut self, from: BridgeSide, qos: QoS, packet_id: Option<PacketId>) {
         let Some(packet_id) = packet_id else { return };
         let ack = |reason| Ack { packet_id, reason, properties: Properties::NONE };
         // An error ends the exchange of QoS 2 at once. 3.1.1 has no error codes. There a PUBREL follows, which this
@@ -425,7 +429,7 @@ impl BridgeRelay {
         self.send(from, &answer);
     }
 
-    fn pass_on(&mut self, to: BridgeSide, packet: fn(Ack<'static>) -> Packet<'static>, ack: &Ack<'_>) {
+    fn forward_ack(&mut self, to: BridgeSide, packet: fn(Ack<'static>) -> Packet<'static>, ack: &Ack<'_>) {
         let ack = Ack { packet_id: ack.packet_id, reason: ack.reason, properties: Properties::NONE };
         self.send(to, &packet(ack));
     }

@@ -36,7 +36,7 @@ const RETAINED_DELETION_CHECKS_MAX: usize = 32;
 const BUSY_CHECKS_TO_PROVE_DELETION: u32 = 3;
 /// The longest delay of the single-topic subscriptions that check for deletions, after disconnects during such checks.
 const DELETION_CHECK_PAUSE_MAX: Duration = Duration::from_secs(3600);
-/// Most topics that one call of `poll_outward` compares.
+/// Most topics that one call of `poll_local_changes` compares.
 const RETAINED_COMPARES_PER_POLL: usize = 256;
 
 /// The hash of a retained payload. It is stored on disk, so the algorithm must not change between releases.
@@ -126,7 +126,7 @@ pub enum RetainedSourceConnection {
 pub enum IncomingRetainedOutcome {
     /// The message was forwarded to this node.
     Passed,
-    /// The message was dropped, because it came from this side or is a [repetition](RetainedCatchUp::is_repetition).
+    /// The message was dropped, because it came from this side or is a [repetition](RetainedCatchUp::is_resent_on_subscribe).
     Known,
     /// The message was dropped, because it is too large or its topic is not bridged.
     Unfit,
@@ -249,7 +249,7 @@ impl RetainedCatchUp {
 
     /// Returns whether the other broker sends a known retained message only because the bridge has subscribed again. In
     /// doubt the result is `false`, unless the message would replace a newer local value.
-    pub fn is_repetition(
+    pub fn is_resent_on_subscribe(
         &self,
         ledger: &BridgeRetainedDigests,
         message: IncomingRetained<'_>,
@@ -335,7 +335,7 @@ impl RetainedCatchUp {
 
     /// Returns whether to send this node a PINGREQ, whose answer shows that it has handled the forwarded retained
     /// messages.
-    pub fn poll_ping(&mut self) -> bool {
+    pub fn poll_local_ping(&mut self) -> bool {
         let is_due = self.storing.is_empty() && !self.arrived.is_empty();
         if is_due {
             self.storing = std::mem::take(&mut self.arrived);
@@ -431,7 +431,7 @@ impl RetainedCatchUp {
 
     /// Looks for retained messages that the other broker has deleted. `lull` is set when that broker has answered a
     /// ping after a silence, which ends the wait for the requested messages.
-    pub fn poll_inward(
+    pub fn poll_remote_deletions(
         &mut self,
         ledger: &mut BridgeRetainedDigests,
         subscriptions: &mut RemoteSubscriptions,
@@ -446,12 +446,12 @@ impl RetainedCatchUp {
             self.quiet_since = now;
         }
         if has_ended && !self.is_settled {
-            self.settle(ledger);
+            self.end_wait_for_retained(ledger);
         }
         let are_found = self.probes.iter().all(|topic| !self.awaited.contains_key(topic));
         if !self.probes.is_empty() && (has_ended || are_found) {
             ledger.probe_pause = Duration::ZERO;
-            self.end_probes(ledger, subscriptions, near);
+            self.end_deletion_checks(ledger, subscriptions, near);
         }
         if !self.probes.is_empty() || !self.is_drained || now < self.began + ledger.probe_pause {
             return;
@@ -460,8 +460,8 @@ impl RetainedCatchUp {
             && let Some(name) = self.missing.pop()
         {
             match Topic::new(&name).ok().and_then(|topic| self.inward.qos(topic)) {
-                Some(qos) if self.is_missing(ledger, &name, near) => {
-                    subscriptions.begin_probe(&name, qos);
+                Some(qos) if self.is_missing_at_remote(ledger, &name, near) => {
+                    subscriptions.subscribe_for_retained(&name, qos);
                     self.probes.push(name);
                     (self.quiet_since, self.has_traffic) = (now, false);
                 }
@@ -472,7 +472,7 @@ impl RetainedCatchUp {
 
     /// Queues a batch of locally changed retained messages for the other broker. Call this only after the session's
     /// backlog was sent. Returns whether to call again at once.
-    pub fn poll_outward(
+    pub fn poll_local_changes(
         &mut self,
         ledger: &BridgeRetainedDigests,
         near: &impl LocalRetained,
@@ -482,7 +482,7 @@ impl RetainedCatchUp {
             let Some(name) = self.candidates.pop() else { return false };
             if let Ok(topic) = Topic::new(&name)
                 && let Some(qos) = self.outward.qos(topic)
-                && self.has_changed(ledger, topic, near)
+                && self.has_local_change(ledger, topic, near)
                 && !near.offer(topic, qos.min(maximum_qos))
             {
                 self.candidates.push(name);
@@ -501,7 +501,7 @@ impl RetainedCatchUp {
     ///
     /// A broker drops a retained message if its queue for the bridge is full, even of other retained messages. So the
     /// topics are checked again unless none of them brought a message and the other broker has no backlog.
-    fn end_probes(
+    fn end_deletion_checks(
         &mut self,
         ledger: &mut BridgeRetainedDigests,
         subscriptions: &mut RemoteSubscriptions,
@@ -513,8 +513,8 @@ impl RetainedCatchUp {
             && self.is_drained
             && (!self.has_traffic || self.silent_probes >= BUSY_CHECKS_TO_PROVE_DELETION);
         for name in std::mem::take(&mut self.probes) {
-            subscriptions.end_probe(&name);
-            if self.is_missing(ledger, &name, near) {
+            subscriptions.end_retained_subscription(&name);
+            if self.is_missing_at_remote(ledger, &name, near) {
                 if !is_certain {
                     self.missing.push(name);
                     continue;
@@ -529,7 +529,7 @@ impl RetainedCatchUp {
         }
     }
 
-    fn settle(&mut self, ledger: &mut BridgeRetainedDigests) {
+    fn end_wait_for_retained(&mut self, ledger: &mut BridgeRetainedDigests) {
         self.is_settled = true;
         self.candidates.append(&mut self.later_candidates);
         for (name, far) in std::mem::take(&mut self.awaited) {
@@ -552,7 +552,12 @@ impl RetainedCatchUp {
 
     /// Returns whether the other broker has not sent again the retained message of `name`, which this node still has
     /// unchanged from the last connection.
-    fn is_missing(&self, ledger: &BridgeRetainedDigests, name: &str, near: &impl LocalRetained) -> bool {
+    fn is_missing_at_remote(
+        &self,
+        ledger: &BridgeRetainedDigests,
+        name: &str,
+        near: &impl LocalRetained,
+    ) -> bool {
         let here = Topic::new(name).ok().and_then(|topic| self.local_digest(ledger, topic, near));
         self.awaited.get(name).zip(ledger.entries.get(name)).is_some_and(|(awaited, entry)| {
             entry.state == RetainedSyncState::Settled && entry.far == *awaited && here == Some(entry.far)
@@ -560,7 +565,7 @@ impl RetainedCatchUp {
     }
 
     /// Returns whether the local retained message of `topic`, or its deletion, must be sent to the other broker.
-    fn has_changed(
+    fn has_local_change(
         &self,
         ledger: &BridgeRetainedDigests,
         topic: Topic<'_>,
@@ -661,7 +666,7 @@ mod tests {
             catch_up.handle_queued_retained(Topic::new("t/b").unwrap(), &near);
             catch_up.handle_sending(&mut ledger, "r/t/b", digest(value));
         }
-        catch_up.poll_outward(&ledger, &near, QoS::ExactlyOnce);
+        catch_up.poll_local_changes(&ledger, &near, QoS::ExactlyOnce);
         assert_eq!(near.0.into_inner(), ["t/b"]);
     }
 }

@@ -223,7 +223,7 @@ impl BridgeConnectionPair {
             (false, 0)
         });
         self.is_new = !was_present;
-        self.clean_up().await;
+        self.clear_session_if_transient().await;
         if dropped > 0 {
             let dropped = dropped as u64;
             self.node.count(
@@ -256,7 +256,7 @@ impl BridgeConnectionPair {
     }
 
     /// Empties the session on this node, if it is to keep nothing while the bridge is down.
-    async fn clean_up(&self) {
+    async fn clear_session_if_transient(&self) {
         if self.options.local_clean_session
             && let Err(error) = self.local.begin_anew().await
         {
@@ -300,7 +300,7 @@ impl BridgeConnectionPair {
             self.local.forget_received();
         }
         self.local.subscribe(&mut local, accepted.peer.maximum_qos);
-        self.local.report_connected(&mut local);
+        self.local.publish_connected_state(&mut local);
         let (topic, peer) = (self.options.remote_state_topic.as_deref(), &accepted.peer);
         remote.output.extend_from_slice(&state_topic::connected(topic, peer.retain, peer.version));
         let keep_alive = accepted.keep_alive;
@@ -330,7 +330,7 @@ impl BridgeConnectionPair {
         } else {
             self.retries_soon = exchange.handle_break(cause, &mut self.bridge_state, &self.local, ended);
         }
-        self.clean_up().await;
+        self.clear_session_if_transient().await;
         result
     }
 
@@ -409,7 +409,7 @@ impl BridgeConnectionPair {
         let waiting_max =
             if batcher.is_some() { hub::HUB_QUEUED_BYTES_MAX } else { BRIDGE_UNWRITTEN_BYTES_MAX };
         if let Some(uplink) = &mut uplink {
-            remote.output.extend_from_slice(&uplink.report(self.waiting(), true));
+            remote.output.extend_from_slice(&uplink.report(self.waiting_message_count(), true));
         }
         if batcher.is_some() {
             // The PINGRESP lets the watchdog measure the round trip to the hub.
@@ -418,7 +418,7 @@ impl BridgeConnectionPair {
         // Messages that the other broker had queued may have come together with CONNACK.
         self.read_remote(exchange, remote)?;
         loop {
-            self.keep_in_step(states)?;
+            self.sync_with_other_lane(states)?;
             while let Some(frame) = local.next_frame().map_err(BridgeLocalSessionError::Lost)? {
                 exchange.handle_local(&frame, &mut self.bridge_state, &self.local, clock::now())?;
             }
@@ -429,7 +429,7 @@ impl BridgeConnectionPair {
             let write_due =
                 self.memory.as_mut().and_then(|memory| memory.poll(&mut self.bridge_state, clock::now()));
             let held_until = batcher.as_mut().and_then(|batcher| batcher.hold(&exchange.gate, clock::now()));
-            let unanswered = exchange.gate.oldest_unanswered().filter(|_| batcher.is_some());
+            let unanswered = exchange.gate.oldest_unanswered_bytes().filter(|_| batcher.is_some());
             let deadline = self.watchdog.poll(unanswered, clock::now());
             if deadline.is_some_and(|deadline| deadline <= clock::now()) {
                 self.watchdog.handle_verdict(clock::now());
@@ -462,7 +462,7 @@ impl BridgeConnectionPair {
                     if read_remote && clock::since(heard) > keep_alive * 3 / 2 {
                         return Err(BridgeConnectionError::Silent);
                     }
-                    let is_unused = self.is_unused(exchange);
+                    let is_unused = self.is_unneeded_urgent_lane(exchange);
                     if std::mem::replace(&mut was_unused, is_unused) && is_unused {
                         return Ok(());
                     }
@@ -474,7 +474,7 @@ impl BridgeConnectionPair {
                     exchange.gate.ping();
                     self.watchdog.handle_tick();
                     if let Some(uplink) = &mut uplink {
-                        exchange.gate.to_remote.extend(uplink.report(self.waiting(), false));
+                        exchange.gate.to_remote.extend(uplink.report(self.waiting_message_count(), false));
                     }
                 }
             }
@@ -490,7 +490,7 @@ impl BridgeConnectionPair {
 
     /// Coordinates the bridge's urgent and ordinary connections (lanes). Publishes whether this lane has subscribed,
     /// and ends its former subscriptions once the other lane has. Fails if the other lane has ended.
-    fn keep_in_step(
+    fn sync_with_other_lane(
         &mut self,
         states: &watch::Sender<BridgeConnectProgress>,
     ) -> Result<(), BridgeConnectionError> {
@@ -505,7 +505,7 @@ impl BridgeConnectionPair {
 
     /// Returns whether these connections are for urgent topics, no topic is urgent any more, and no message is known to
     /// wait on either side.
-    fn is_unused(&self, exchange: &BridgeProtocolState) -> bool {
+    fn is_unneeded_urgent_lane(&self, exchange: &BridgeProtocolState) -> bool {
         self.topics.lane == EdgePriorityLane::Urgent
             && self.topics.urgent.is_empty()
             && self.bridge_state.subscriptions.known.is_empty()
@@ -515,7 +515,7 @@ impl BridgeConnectionPair {
     }
 
     /// Returns the number of messages in the bridge's urgent and ordinary sessions on this node.
-    fn waiting(&self) -> usize {
+    fn waiting_message_count(&self) -> usize {
         EdgePriorityLane::BOTH.into_iter().map(|lane| self.session(lane).backlog()).sum()
     }
 

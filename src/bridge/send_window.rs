@@ -118,7 +118,7 @@ impl BridgeSendWindow {
             frames = rest;
             match Some(frame).filter(|frame| codec::is_publish(frame)).and_then(publish_head) {
                 Some((qos, _, Some(id))) => self.push(id, qos, frame, now),
-                _ => self.pass(frame),
+                _ => self.forward_untracked(frame),
             }
         }
     }
@@ -143,9 +143,9 @@ impl BridgeSendWindow {
             PacketIdentifierInUse if message.qos == QoS::ExactlyOnce && message.frame[0] & DUP != 0 => {
                 self.handle_accepted(message)
             }
-            QuotaExceeded => self.keep(message, ack.reason, now),
+            QuotaExceeded => self.keep_for_retry(message, ack.reason, now),
             UnspecifiedError | ImplementationSpecificError | PacketIdentifierInUse if !is_at_fault => {
-                self.keep(message, ack.reason, now)
+                self.keep_for_retry(message, ack.reason, now)
             }
             _ => {
                 self.finish(&message);
@@ -156,13 +156,13 @@ impl BridgeSendWindow {
     }
 
     /// Stops counting a message as in flight, because it is postponed after the other broker has disconnected on it.
-    pub fn handle_held(&mut self, id: PacketId) {
+    pub fn handle_postponed(&mut self, id: PacketId) {
         let message = self.take_sent(id);
         self.held.extend(message);
     }
 
     /// Removes a message that is dropped because the other broker disconnects on it.
-    pub fn handle_set_aside(&mut self, id: PacketId) {
+    pub fn handle_suspect_dropped(&mut self, id: PacketId) {
         if let Some(message) = self.take_sent(id) {
             self.finish(&message);
         }
@@ -221,7 +221,7 @@ impl BridgeSendWindow {
         self.poll(now);
     }
 
-    fn pass(&mut self, frame: &[u8]) {
+    fn forward_untracked(&mut self, frame: &[u8]) {
         // A PUBREL removes a queued retransmission of its message, which the target would take for a new message.
         if let Some((ack, _)) = PlainAck::split(frame).filter(|(ack, _)| matches!(ack.kind, AckKind::PubRel))
             && let id = ack.to_ack().packet_id
@@ -263,7 +263,12 @@ impl BridgeSendWindow {
         AckVerdict::Accepted
     }
 
-    fn keep(&mut self, message: UnackedBridgeMessage, reason: ReasonCode, now: Instant) -> AckVerdict {
+    fn keep_for_retry(
+        &mut self,
+        message: UnackedBridgeMessage,
+        reason: ReasonCode,
+        now: Instant,
+    ) -> AckVerdict {
         let is_first = self.refused.is_empty();
         let is_news = is_first && message.refusals == 0 && !self.is_throttled(now);
         if is_first {

@@ -163,13 +163,13 @@ impl RemoteSubscriptions {
     }
 
     /// Asks for the retained message of a topic.
-    pub fn begin_probe(&mut self, topic: &str, qos: QoS) {
+    pub fn subscribe_for_retained(&mut self, topic: &str, qos: QoS) {
         let configured = self.configured.iter().rev().find(|(filter, _)| filter == topic);
         self.subscribe(topic, configured.map_or(qos, |(_, qos)| *qos), SubscriptionRequestPurpose::Probe);
     }
 
-    /// Ends the temporary subscription that `begin_probe` has made, unless `topic` is also a configured filter.
-    pub fn end_probe(&mut self, topic: &str) {
+    /// Ends the temporary subscription that `subscribe_for_retained` has made, unless `topic` is also a configured filter.
+    pub fn end_retained_subscription(&mut self, topic: &str) {
         if !self.is_configured(topic) {
             self.unsubscribe(topic);
         }
@@ -208,19 +208,19 @@ impl RemoteSubscriptions {
 
     fn subscribe(&mut self, filter: &str, qos: QoS, request: SubscriptionRequestPurpose) {
         self.known.insert(filter.to_owned());
-        let packet_id = self.begin(request);
+        let packet_id = self.register_request(request);
         self.to_remote.extend(subscribe(packet_id, filter, qos, self.options));
     }
 
     fn unsubscribe(&mut self, filter: &str) {
-        let packet_id = self.begin(SubscriptionRequestPurpose::Removal);
+        let packet_id = self.register_request(SubscriptionRequestPurpose::Removal);
         let packet = Unsubscribe { packet_id, filters: vec![filter], properties: Properties::NONE };
         self.to_remote.extend(encode_or_empty(&Packet::Unsubscribe(packet), self.options.version));
     }
 
     /// Registers a request, and returns its packet identifier. These count down, to avoid those of messages, which
     /// count up.
-    fn begin(&mut self, request: SubscriptionRequestPurpose) -> PacketId {
+    fn register_request(&mut self, request: SubscriptionRequestPurpose) -> PacketId {
         let packet_id = PacketId::new(self.last_id.wrapping_sub(1)).unwrap_or(PacketId::MAX);
         self.last_id = packet_id.get();
         self.pending.insert(packet_id, request);

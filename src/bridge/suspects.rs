@@ -155,7 +155,7 @@ impl DisconnectSuspectPackets {
         }
         self.has_accepted_retained |= subject.retained.is_some() && !subject.is_stripped;
         if matches!(stage, Some(SuspectPacketStage::Stripped)) {
-            self.strip(&subject.name, now);
+            self.start_stripping_retain(&subject.name, now);
         }
         if std::mem::take(&mut self.holds_messages) {
             let held = self
@@ -259,7 +259,7 @@ impl DisconnectSuspectPackets {
     }
 
     /// Notes that the other broker accepts a topic only without the retain flag.
-    fn strip(&mut self, topic: &str, now: Instant) {
+    fn start_stripping_retain(&mut self, topic: &str, now: Instant) {
         self.stripped.insert(topic.to_owned(), (), now + RETAIN_FLAG_STRIPPED_FOR, now);
         let is_general = self.stripped.count() > 1 && !self.has_accepted_retained;
         self.all_stripped = is_general.then_some(now + RETAIN_FLAG_STRIPPED_FOR);

@@ -98,25 +98,29 @@ impl BridgedTopics {
 
     /// Returns the name of the topic on the target side, by the first rule that matches.
     pub fn rename(&self, topic: Topic<'_>) -> Option<String> {
-        self.rules.iter().find_map(|rule| rule.from.name_on(&rule.to, topic)).filter(|name| {
-            match self.is_outward {
+        self.rules.iter().find_map(|rule| rule.from.rename_for_side(&rule.to, topic)).filter(
+            |name| match self.is_outward {
                 true => self.lane.has(topic),
                 false => Topic::new(name).is_ok_and(|name| self.lane.has(name)),
-            }
-        })
+            },
+        )
     }
 
     /// Returns the source topic that `rename` turns into `target`, if there is one.
     pub fn source(&self, target: Topic<'_>) -> Option<String> {
         self.rules.iter().find_map(|rule| {
-            let source = rule.to.name_on(&rule.from, target)?;
+            let source = rule.to.rename_for_side(&rule.from, target)?;
             (self.rename(Topic::new(&source).ok()?)? == target.as_str()).then_some(source)
         })
     }
 
     /// Returns the highest QoS of the rules that match a topic.
     pub fn qos(&self, topic: Topic<'_>) -> Option<QoS> {
-        self.rules.iter().filter(|rule| rule.from.rest(topic).is_some()).map(|rule| rule.qos).max()
+        self.rules
+            .iter()
+            .filter(|rule| rule.from.strip_prefix_if_matches(topic).is_some())
+            .map(|rule| rule.qos)
+            .max()
     }
 }
 
@@ -132,7 +136,7 @@ impl TopicRenameRule {
 impl TopicRenameSide {
     /// Returns the topic without the prefix, if the filter matches it. `a/#` also matches `a`, which keeps its name as
     /// in Mosquitto.
-    fn rest<'a>(&self, topic: Topic<'a>) -> Option<&'a str> {
+    fn strip_prefix_if_matches<'a>(&self, topic: Topic<'a>) -> Option<&'a str> {
         self.filter
             .matches(topic)
             .then(|| topic.as_str().strip_prefix(&self.prefix).unwrap_or(topic.as_str()))
@@ -140,8 +144,8 @@ impl TopicRenameSide {
 
     /// Renames `topic` for the side `other`. A special name such as `$SYS/x` is returned only if the filter of `other`
     /// spells out that first level.
-    fn name_on(&self, other: &TopicRenameSide, topic: Topic<'_>) -> Option<String> {
-        let name = format!("{}{}", other.prefix, self.rest(topic)?);
+    fn rename_for_side(&self, other: &TopicRenameSide, topic: Topic<'_>) -> Option<String> {
+        let name = format!("{}{}", other.prefix, self.strip_prefix_if_matches(topic)?);
         let is_special =
             name.split('/').next().is_some_and(|level| RESERVED_FIRST_TOPIC_LEVELS.contains(&level));
         Topic::new(&name).is_ok_and(|name| !is_special || other.filter.matches(name)).then_some(name)

@@ -118,17 +118,19 @@ impl ClientConnection {
     /// queued.
     pub fn handle_opened(&self, broker: &Arc<Broker>, batch: &mut FlushAndMetricsBatch) {
         broker.subscriptions.auto_subscribe(&self.client, self.epoch, batch);
-        broker.subscriptions.renew_premature(&self.client, self.epoch, batch);
+        broker.subscriptions.resubscribe_newly_declared(&self.client, self.epoch, batch);
         if let Some(link) = self.edge.as_ref().map(|guard| guard.link())
             && let Some(rights) = &link.rights
         {
             // The edge's grant may have changed while its session was moving between nodes.
-            broker.subscriptions.apply_rules_to(&self.client, false, batch);
-            if let Some(filters) = link.diverted() {
+            broker.subscriptions.enforce_access_rules_on(&self.client, false, batch);
+            if let Some(filters) = link.urgent_session_filters() {
                 // If the filters cannot be left to the urgent session yet, the module `edge` tries again later.
-                broker.subscriptions.divert(&self.client, &filters);
-                broker.subscriptions.end_former_diversions(&self.client);
-                broker.publishing.publish_state(&edge_status_topic(&rights.name, "state"), b"1");
+                broker.subscriptions.divert_to_urgent_session(&self.client, &filters);
+                broker.subscriptions.end_stale_edge_subscriptions(&self.client);
+                broker
+                    .publishing
+                    .publish_retained_broker_state(&edge_status_topic(&rights.name, "state"), b"1");
             }
         }
     }
@@ -154,7 +156,7 @@ impl ClientConnection {
             Packet::Subscribe(subscribe) => {
                 let filters = subscribe.filters.iter().take(self.limits.max_filters_per_subscribe);
                 let filters: Vec<_> = filters
-                    .map(|(filter, _)| broker.routing.filter_for_service(&self.client, filter))
+                    .map(|(filter, _)| broker.routing.filter_for_authz_service(&self.client, filter))
                     .collect();
                 self.authorizer
                     .request(filters.iter().map(|filter| (CalloutAction::Subscribe, &**filter)), now)
@@ -178,27 +180,29 @@ impl ClientConnection {
         batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), PacketCloseReason> {
         if is_packet_monitoring_on(broker) {
-            self.watch(broker, packet, batch.now);
+            self.report_packet_to_monitors(broker, packet, batch.now);
         }
         let now = batch.now;
         match packet {
             Packet::Publish(publish) => {
                 return match self.mounted.clone() {
                     None => self.handle_publish(broker, publish, None, backing, batch),
-                    Some(scope) => self.handle_mounted(&scope.mountpoint, broker, publish, backing, batch),
+                    Some(scope) => {
+                        self.handle_mounted_publish(&scope.mountpoint, broker, publish, backing, batch)
+                    }
                 };
             }
             Packet::PubAck(ack) => self.with_session(batch, |session, _| {
-                self.note_receipt(broker, session, ack.packet_id);
+                self.note_delivery_acked(broker, session, ack.packet_id);
                 session.handle_puback(ack, now);
             }),
             Packet::PubRec(ack) => self.with_session(batch, |session, _| {
-                self.note_receipt(broker, session, ack.packet_id);
+                self.note_delivery_acked(broker, session, ack.packet_id);
                 session.handle_pubrec(ack, now);
             }),
             Packet::PubRel(ack) => self.with_session(batch, |session, _| session.handle_pubrel(ack)),
             Packet::PubComp(ack) => self.with_session(batch, |session, _| session.handle_pubcomp(ack, now)),
-            _ => return self.handle_rare(broker, packet, batch),
+            _ => return self.handle_non_publish_packet(broker, packet, batch),
         }
         Ok(())
     }
@@ -220,11 +224,11 @@ impl ClientConnection {
                 let ack = &plain.to_ack();
                 match plain.kind {
                     AckKind::PubAck => {
-                        self.note_receipt(broker, session, ack.packet_id);
+                        self.note_delivery_acked(broker, session, ack.packet_id);
                         session.handle_puback(ack, batch.now);
                     }
                     AckKind::PubRec => {
-                        self.note_receipt(broker, session, ack.packet_id);
+                        self.note_delivery_acked(broker, session, ack.packet_id);
                         session.handle_pubrec(ack, batch.now);
                     }
                     AckKind::PubRel => session.handle_pubrel(ack),
@@ -239,9 +243,9 @@ impl ClientConnection {
 
     /// Notes that the client has acknowledged the message with this packet identifier.
     #[inline(always)]
-    fn note_receipt(&self, broker: &Broker, session: &Session, packet_id: PacketId) {
+    fn note_delivery_acked(&self, broker: &Broker, session: &Session, packet_id: PacketId) {
         let names = || session.published(packet_id).map(|message| message.publish).into_iter().collect();
-        broker.context.blocks.note_exit(
+        broker.context.blocks.note_messages_removed(
             BacklogRemovalReason::Receipt,
             BacklogReceiver::Client(self.client.id()),
             names,
@@ -250,7 +254,7 @@ impl ClientConnection {
 
     /// Handles any packet other than PUBLISH and its acknowledgements. This is a separate function, so that the code
     /// for those frequent packets can be inlined.
-    fn handle_rare(
+    fn handle_non_publish_packet(
         &mut self,
         broker: &Arc<Broker>,
         packet: &Packet<'_>,
@@ -278,7 +282,7 @@ impl ClientConnection {
                         .map_err(PacketCloseReason::Violation)?;
                 }
                 let mut is_forbidden = |filter: &str| {
-                    let written = &*broker.routing.filter_for_service(&self.client, filter);
+                    let written = &*broker.routing.filter_for_authz_service(&self.client, filter);
                     let target = AuthzTarget { written, resolved: None };
                     self.authorizer.authorize(
                         &broker.permissions,
@@ -335,11 +339,11 @@ impl ClientConnection {
 
     /// Reports a packet to traces and to the list of slow subscribers.
     #[cold]
-    fn watch(&self, broker: &Broker, packet: &Packet<'_>, now: Instant) {
+    fn report_packet_to_monitors(&self, broker: &Broker, packet: &Packet<'_>, now: Instant) {
         if let (true, Packet::PubAck(ack) | Packet::PubRec(ack)) = (broker.context.slow.is_on(), packet) {
             broker.context.note_acknowledged(&self.client, self.epoch, ack.packet_id, now);
         }
-        if broker.context.tracer.is_on_clients() {
+        if broker.context.tracer.is_tracing_clients() {
             self.trace_received(packet);
         }
     }
@@ -364,12 +368,12 @@ impl ClientConnection {
     }
 
     /// Returns whether matches of the client's publishes are cached.
-    pub fn remembers_matches(&self) -> bool {
+    pub fn has_cached_matches(&self) -> bool {
         self.recent.is_some()
     }
 
     /// Clears the caches for the client's next publish. Call this when the client has not published for a while.
-    pub fn forget_matches(&mut self) {
+    pub fn clear_publish_caches(&mut self) {
         self.recent = None;
         self.authorizer.clear_cache();
     }
@@ -399,9 +403,13 @@ impl ClientConnection {
     /// Handles the next filters of an unfinished SUBSCRIBE or UNSUBSCRIBE. Returns `true` if there was such a packet:
     /// the caller must then yield before it handles another packet.
     #[inline]
-    pub fn continue_long_request(&mut self, broker: &Arc<Broker>, batch: &mut FlushAndMetricsBatch) -> bool {
+    pub fn continue_subscription_request(
+        &mut self,
+        broker: &Arc<Broker>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> bool {
         let Some(request) = self.long_request.take() else { return false };
-        self.long_request = request.proceed(&broker.subscriptions, batch).map(Box::new);
+        self.long_request = request.process_next_filters(&broker.subscriptions, batch).map(Box::new);
         batch.touch(&self.client);
         batch.flush();
         true
@@ -437,7 +445,7 @@ impl ClientConnection {
         // [MQTT-4.9.0-3]. Publishes of its former connections count as well, so there is a limit in any case.
         let told = state.session.negotiated().is_some_and(|n| n.announced_receive_maximum.is_some());
         let maximum = if told { 4 * maximum } else { maximum };
-        let waits = state.session.unacknowledged() >= maximum
+        let waits = state.session.owed_ack_count() >= maximum
             || state.pending_subscribes >= limits.max_pending_subscribes;
         // Messages are no longer added when the outbox is full. A much larger outbox consists of answers to the
         // client's own packets.
@@ -453,7 +461,7 @@ impl ClientConnection {
 
     /// Puts the client's mountpoint in front of a publish's topic, and handles the publish. Topic aliases therefore
     /// stand for topics that include the mountpoint.
-    fn handle_mounted(
+    fn handle_mounted_publish(
         &mut self,
         mountpoint: &str,
         broker: &Broker,
@@ -489,7 +497,7 @@ impl ClientConnection {
             return Err(PacketCloseReason::Violation(ReasonCode::ProtocolError)); // [MQTT-3.3.4-6]
         }
         self.limits.capabilities.check_publish(publish).map_err(PacketCloseReason::Violation)?;
-        if self.edge.as_mut().is_some_and(|guard| guard.is_outdated(&broker.edges)) {
+        if self.edge.as_mut().is_some_and(|guard| guard.have_rights_changed(&broker.edges)) {
             return Err(PacketCloseReason::Violation(ReasonCode::AdministrativeAction));
         }
         batch.count_received(publish.qos);
@@ -577,7 +585,10 @@ impl ClientConnection {
                 if let Some(&PublisherAwaitingAck { packet_id, .. }) =
                     publisher.filter(|_| !self.announces_limits())
                 {
-                    self.client.lock().session.acknowledge_former(OwedAck { packet_id, qos, reason }, 0);
+                    self.client
+                        .lock()
+                        .session
+                        .ack_from_earlier_connection(OwedAck { packet_id, qos, reason }, 0);
                     return Err(PacketCloseReason::Violation(reason));
                 }
                 (reason, false)
@@ -609,7 +620,7 @@ impl ClientConnection {
 /// Returns whether traces or the list of slow subscribers have to see the packets of clients.
 #[inline]
 fn is_packet_monitoring_on(broker: &Broker) -> bool {
-    broker.context.tracer.is_on_clients() | broker.context.slow.is_on()
+    broker.context.tracer.is_tracing_clients() | broker.context.slow.is_on()
 }
 
 /// Returns the topic that a publish names by its alias, as the client writes it.

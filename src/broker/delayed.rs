@@ -105,7 +105,7 @@ impl DelayedMessages {
 
     /// Numbers new messages from the node's start time (milliseconds since 1970). The numbers must exceed those of
     /// earlier incarnations, because a keeper may refer to those at any time.
-    pub fn begin_numbers(&self, started_ms: u64) {
+    pub fn seed_message_numbers(&self, started_ms: u64) {
         let mut waiting = self.waiting.lock();
         waiting.arrived = waiting.arrived.max(started_ms.min(1 << 42) << 20);
     }
@@ -142,7 +142,7 @@ impl DelayedMessages {
         let gone: Vec<_> = waiting.messages.extract_if(.., |key, _| key.1 <= last).collect();
         for (key, entry) in gone {
             waiting.bytes -= entry.message.size();
-            waiting.note(key);
+            waiting.note_changed_key(key);
         }
     }
 
@@ -159,7 +159,7 @@ impl DelayedMessages {
         let (key, entry) =
             waiting.messages.first_entry().filter(|entry| entry.key().0 <= now)?.remove_entry();
         waiting.bytes -= entry.message.size();
-        waiting.note(key);
+        waiting.note_changed_key(key);
         Some(entry)
     }
 }
@@ -170,11 +170,11 @@ impl DelayedQueue {
         self.arrived += 1;
         debug_assert!(self.arrived > self.restored, "a new message has the number of a restored one");
         self.messages.insert((due, self.arrived), entry);
-        self.note((due, self.arrived));
+        self.note_changed_key((due, self.arrived));
     }
 
     /// Notes that a message was added or removed.
-    fn note(&mut self, key: DelayedKey) {
+    fn note_changed_key(&mut self, key: DelayedKey) {
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.push(key);
         }

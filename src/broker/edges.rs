@@ -139,7 +139,7 @@ impl EdgeLinks {
     /// Returns whether the edge of a link has retained about as much as its grant allows.
     pub fn is_full(&self, link: &EdgeLink, now: Instant) -> bool {
         let is_near = |rights: &EdgeRights| {
-            let (messages, bytes) = self.retained_by(rights, now);
+            let (messages, bytes) = self.retained_usage_of(rights, now);
             messages >= rights.grant.max_retained_messages
                 || bytes >= rights.grant.max_retained_bytes / 10 * 9
         };
@@ -147,11 +147,11 @@ impl EdgeLinks {
     }
 
     /// Returns the number and the bytes of an edge's retained messages.
-    fn retained_by(&self, rights: &EdgeRights, now: Instant) -> (usize, usize) {
+    fn retained_usage_of(&self, rights: &EdgeRights, now: Instant) -> (usize, usize) {
         let (mut messages, mut bytes) = (0, 0);
         if let Ok(all) = TopicFilter::parse(&format!("{}#", rights.topics.prefix)) {
-            self.retained.for_each_application(&all, now, |held, _| {
-                let size = retained_size(held).filter(|_| rights.topics.goes_up(held.topic));
+            self.retained.for_each_full_message(&all, now, |held, _| {
+                let size = retained_size(held).filter(|_| rights.topics.edge_may_publish(held.topic));
                 (messages, bytes) = (messages + size.iter().count(), bytes + size.unwrap_or(0));
             });
         }
@@ -175,14 +175,14 @@ impl EdgeLink {
 
     /// Returns the filters that the edge's ordinary session has to leave to its urgent session. Returns `None` unless
     /// this is the current connection of the ordinary session, at the hub.
-    pub fn diverted(&self) -> Option<Vec<String>> {
+    pub fn urgent_session_filters(&self) -> Option<Vec<String>> {
         let is_current = self.lane() == EdgePriorityLane::Ordinary && self.client.lock().epoch == self.epoch;
         let rights = self.rights.as_ref().filter(|_| is_current)?;
-        Some(if self.has_urgent_lane { rights.topics.urgent_downward() } else { Vec::new() })
+        Some(if self.has_urgent_lane { rights.topics.urgent_filters_to_edge() } else { Vec::new() })
     }
 
     /// Takes the payloads that the other end has sent to [`EDGE_CONTROL_TOPIC`].
-    pub fn take_inbox(&self) -> Vec<Vec<u8>> {
+    pub fn take_control_payloads(&self) -> Vec<Vec<u8>> {
         std::mem::take(&mut *self.inbox.lock()).1
     }
 
@@ -204,7 +204,7 @@ impl EdgePublishChecker {
 
     /// Returns whether the edge's rights have changed or were revoked since it connected. Then the edge node must
     /// connect again before it publishes.
-    pub fn is_outdated(&mut self, links: &EdgeLinks) -> bool {
+    pub fn have_rights_changed(&mut self, links: &EdgeLinks) -> bool {
         let (Some(rights), version) = (&self.link.rights, Some(links.permissions.tables.edges_version()))
         else {
             return false;
@@ -257,7 +257,7 @@ impl EdgePublishChecker {
         };
         let (edge, topic) = (&*rights.name, message.topic.as_str());
         let certified = birth_topic_of_certificate(topic).and_then(|birth| Topic::new(birth).ok());
-        if !rights.topics.goes_up(certified.unwrap_or(message.topic)) {
+        if !rights.topics.edge_may_publish(certified.unwrap_or(message.topic)) {
             links.context.metrics.messages_dropped.with_label_values(&["denied"]).inc();
             links.permissions.report_denied(&link.client, "publish", topic, AclRefusal::NotGranted);
             return EdgePublishVerdict::Answered(ReasonCode::NotAuthorized);
@@ -269,7 +269,8 @@ impl EdgePublishChecker {
         set.user_properties.retain(|(name, _)| *name != SOURCE_EDGE_PROPERTY);
         set.user_properties.push((SOURCE_EDGE_PROPERTY, edge));
         // Remove a response topic outside the grant. With it, an edge could make a hub's service write to another edge.
-        if let Some(response) = set.response_topic.take_if(|response| !rights.topics.takes_answers(*response))
+        if let Some(response) =
+            set.response_topic.take_if(|response| !rights.topics.allows_response_topic(*response))
             && warnings.admit(now).is_some()
         {
             tracing::warn!(
@@ -306,7 +307,7 @@ fn try_reserve_edge_retained(
     now: Instant,
 ) -> bool {
     let count = || {
-        let (messages, bytes) = links.retained_by(rights, now);
+        let (messages, bytes) = links.retained_usage_of(rights, now);
         (messages, bytes, now)
     };
     let held = links.retained.find(message.topic, now);

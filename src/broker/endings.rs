@@ -123,16 +123,16 @@ impl SessionTerminator {
             // Messages published after the expiry will not reach the other end either. They count as one more loss.
             let mut owed = state.session.owed();
             owed.add(&CountedPublishIds::unnamed(1));
-            blocks.note_exit(BacklogRemovalReason::Loss(LossReason::Grant), receiver, || owed);
+            blocks.note_messages_removed(BacklogRemovalReason::Loss(LossReason::Grant), receiver, || owed);
         } else if state.record.expiry >= self.context.limits().max_session_expiry {
             // The expiry is the operator's limit and not the client's choice, so the waiting messages count as lost.
-            blocks.note_exit(BacklogRemovalReason::Loss(LossReason::Abandoned), receiver, || {
+            blocks.note_messages_removed(BacklogRemovalReason::Loss(LossReason::Abandoned), receiver, || {
                 state.session.owed()
             });
         }
         self.note_session_end(client, &state, NoLongerOwedReason::SessionEnded);
         let connected = state.connected(client);
-        self.end_holding(client, state, Some(connected), batch);
+        self.end_session_sparing_claim(client, state, Some(connected), batch);
     }
 
     /// Returns whether a session must not expire yet: this node has taken it over, and its client may still be
@@ -143,7 +143,7 @@ impl SessionTerminator {
             !state.record.lineage.ancestry.is_served && state.connected(client) != client.last_claim();
         let expiry = state.record.expiry;
         drop(state);
-        is_adopted && self.context.cluster().is_some_and(|it| it.sets.may_be_connected_afar(expiry, now))
+        is_adopted && self.context.cluster().is_some_and(|it| it.sets.may_have_unseen_connection(expiry, now))
     }
 
     /// Returns whether a due will has to wait, because another node may publish it or may have done so.
@@ -155,26 +155,27 @@ impl SessionTerminator {
     /// Records, for the accounting of losses, that a session's undelivered messages end with it and do not move on.
     pub(crate) fn note_session_end(&self, client: &Client, state: &ClientState, reason: NoLongerOwedReason) {
         self.shares.note_leaving(state, false);
-        self.note_exits(client, state, reason);
+        self.account_undelivered_messages(client, state, reason);
     }
 
     /// Like [`SessionTerminator::note_session_end`], for a session that ends with its connection.
     pub(crate) fn note_closed_session(&self, client: &Client, state: &ClientState, has_disconnected: bool) {
         self.shares.note_leaving(state, has_disconnected);
-        self.note_exits(client, state, NoLongerOwedReason::SessionEnded);
+        self.account_undelivered_messages(client, state, NoLongerOwedReason::SessionEnded);
     }
 
-    fn note_exits(&self, client: &Client, state: &ClientState, reason: NoLongerOwedReason) {
-        self.context.blocks.note_exit(
+    fn account_undelivered_messages(&self, client: &Client, state: &ClientState, reason: NoLongerOwedReason) {
+        self.context.blocks.note_messages_removed(
             BacklogRemovalReason::End(reason),
             BacklogReceiver::Client(client.id()),
             || state.session.owed(),
         );
         // Shared messages that are bound to this member may go to no other [MQTT-4.8.2-5]. The client may have them.
-        for (share, queued) in state.session.bound_shares() {
-            let (exit, lost) =
-                (self.shares.exit_without_member(share), || CountedPublishIds::one(queued.message.publish));
-            self.context.blocks.note_exit(exit, BacklogReceiver::Group(share), lost);
+        for (share, queued) in state.session.inflight_qos2_shared_messages() {
+            let (exit, lost) = (self.shares.drop_outcome_without_member(share), || {
+                CountedPublishIds::one(queued.message.publish)
+            });
+            self.context.blocks.note_messages_removed(exit, BacklogReceiver::Group(share), lost);
         }
     }
 
@@ -186,12 +187,12 @@ impl SessionTerminator {
         state: ClientGuard<'_>,
         batch: &mut FlushAndMetricsBatch,
     ) {
-        self.end_holding(client, state, None, batch);
+        self.end_session_sparing_claim(client, state, None, batch);
     }
 
     /// Like [`SessionTerminator::end_session`]. Another node keeps its state of the session if that has the claim
     /// `spares`, or a later one.
-    fn end_holding(
+    fn end_session_sparing_claim(
         &self,
         client: &Arc<Client>,
         mut state: ClientGuard<'_>,
@@ -215,7 +216,7 @@ impl SessionTerminator {
         if let Some(cluster) = self.context.cluster() {
             cluster.sets.retire_session(client.id(), client.claim(), spares, batch.now);
         }
-        let changing = client.change_subscriptions();
+        let changing = client.lock_subscription_changes();
         let subscriptions = std::mem::take(&mut client.lock().record.subscriptions);
         self.routing.unroute_all(client, subscriptions.into_keys(), batch.now);
         drop(changing);
@@ -237,7 +238,7 @@ impl SessionTerminator {
                 continue;
             }
             let mut state = client.lock();
-            if state.record.is_here() && state.record.lineage.ancestry.is_as_restored() {
+            if state.record.is_here() && state.record.lineage.ancestry.is_untouched_since_restore() {
                 tracing::debug!(
                     client = client.id(),
                     "the session has ended after it was written to the disk"

@@ -429,7 +429,7 @@ impl Broker {
             || self.storage.has_orphaned_wills()
             || self.delayed.len() > 0
             || self.queues.is_in_use()
-            || self.shares.has_crowded_groups()
+            || self.shares.has_groups_to_rebalance()
     }
 
     /// Does the work that is due. Call this about ten times a second, or every half second if the broker is
@@ -449,16 +449,16 @@ impl Broker {
         self.subscriptions.end_lost_exclusive(now);
         if self.context.phase() >= NodePhase::Serving {
             self.corrector.handle_tick(&mut batch);
-            self.shares.reassign_held_shares(&mut batch);
+            self.shares.run_due_offline_member_searches(&mut batch);
             self.shares.rebalance(&mut batch);
-            self.histories.end_old_records();
+            self.histories.delete_records_past_retention();
         }
         self.queues.handle_tick();
         self.publishing.publish_delayed(&mut batch);
-        self.system.publish_system(&mut batch);
+        self.system.publish_due_sys_values(&mut batch);
         batch.finish(&self.context.metrics);
         batch.end_turn();
-        self.budgets.review_backlogs(now);
+        self.budgets.enforce_budgets(now);
     }
 
     /// Returns the interface through which the cluster calls this broker.

@@ -613,14 +613,14 @@ fn topics_that_only_the_first_release_accepted_reach_no_client() {
 fn output_waits_for_the_disk() {
     let broker = broker();
     broker.storage.note_unsaved();
-    broker.storage.gate.wait_for_disk();
+    broker.storage.gate.require_disk_sync();
     let save = |succeeds| {
         let saving =
             broker.storage.take_unsaved(&mut ReplicaFullSync::default(), &mut StoreChanges::default());
         broker.storage.note_disk(succeeds);
         match succeeds {
             true => broker.storage.release_waiting(saving.waiting),
-            false => broker.storage.give_up_waiting(saving.waiting),
+            false => broker.storage.disconnect_batch_waiters(saving.waiting),
         }
     };
     let persistent = PropertySet { session_expiry_interval_secs: Some(100), ..PropertySet::EMPTY };

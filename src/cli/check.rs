@@ -64,7 +64,7 @@ impl CheckArgs {
             return print(&default_file());
         }
         let _log = logging::init(&LevelFilter::WARN.into(), LogFormat::Text);
-        self.given.warn_of_misspelled();
+        self.given.warn_of_misspelled_env_vars();
         let resolution = self.given.explain();
         let mut errors: Vec<String> = resolution.errors.iter().map(ToString::to_string).collect();
         if errors.is_empty() {
@@ -84,7 +84,7 @@ impl CheckArgs {
             errors.extend(resolution.config.data_dir.iter().flat_map(|path| find_data_dir_damage(path)));
         }
         if resolution.errors.is_empty() {
-            errors.extend(resolution.config.futile_rules(&resolution.config));
+            errors.extend(resolution.config.never_matching_rule_warnings(&resolution.config));
         }
         if errors.is_empty() && self.sinks {
             errors.extend(probe_sink_targets(&resolution.config)?);
@@ -111,7 +111,7 @@ impl CheckArgs {
 
 /// Connects to the targets that the node would write to. Returns their failures.
 fn probe_sink_targets(config: &Config) -> Result<Vec<String>, CommandFailure> {
-    let own = config.sink.iter().filter(|sink| sink.is_reached_from(&config.site));
+    let own = config.sink.iter().filter(|sink| sink.is_written_directly_from(&config.site));
     let results = runtime()?.block_on(async { join_all(own.map(sink::test_target_connection)).await });
     Ok(results.into_iter().filter_map(Result::err).map(|failure| printable(&failure)).collect())
 }
@@ -147,7 +147,7 @@ fn rows(resolution: &Resolution) -> Vec<SettingRow> {
             from: format!("environment {}", Sources::COOKIE_VARIABLE),
         });
     }
-    if resolution.config.stores_membership() && resolution.config.cookies.is_empty() {
+    if resolution.config.stores_name_and_cookie() && resolution.config.cookies.is_empty() {
         let (setting, from) = ("cookie".to_owned(), "data directory".to_owned());
         rows.push(SettingRow { setting, value: Some("not shown".to_owned()), from });
     }

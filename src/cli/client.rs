@@ -94,7 +94,7 @@ impl ApiClient {
             missing.extend(missed);
             next = after;
         }
-        missing.thin_sort();
+        missing.small_code_sort();
         missing.dedup_by(|one: &mut Missing, other| one.node == other.node);
         Ok(T::from_parts(entries, None, missing))
     }
@@ -103,11 +103,11 @@ impl ApiClient {
 impl NodeApiEndpoint {
     /// Requests a path with parameters. Returns the answer unchanged.
     pub(super) fn ask(&self, path: &str, parameters: &[(&str, &str)]) -> Result<String, CommandFailure> {
-        self.ask_after(Duration::ZERO, path, parameters)
+        self.get_with_extra_timeout(Duration::ZERO, path, parameters)
     }
 
     /// Like `ask`, for an answer that takes some time.
-    pub(super) fn ask_after(
+    pub(super) fn get_with_extra_timeout(
         &self,
         time: Duration,
         path: &str,
@@ -118,11 +118,16 @@ impl NodeApiEndpoint {
 
     /// Requests a change. Returns the answer unchanged.
     pub(super) fn post(&self, path: &str, body: &str) -> Result<String, CommandFailure> {
-        self.post_for(path, body, Duration::ZERO)
+        self.post_with_extra_timeout(path, body, Duration::ZERO)
     }
 
     /// Like `post`, for an answer that takes some time.
-    pub(super) fn post_for(&self, path: &str, body: &str, time: Duration) -> Result<String, CommandFailure> {
+    pub(super) fn post_with_extra_timeout(
+        &self,
+        path: &str,
+        body: &str,
+        time: Duration,
+    ) -> Result<String, CommandFailure> {
         self.request(Method::POST, path, body, time)
     }
 
@@ -133,7 +138,8 @@ impl NodeApiEndpoint {
 
     /// Requests an answer that comes as a stream. This needs permission to make changes.
     pub(super) fn stream(&self, path: &str, body: &str) -> Result<impl Read + use<>, CommandFailure> {
-        let body = self.wait(API_RESPONSE_TIMEOUT, self.accepted(Method::POST, path, body))?;
+        let body =
+            self.wait(API_RESPONSE_TIMEOUT, self.send_authenticated_request(Method::POST, path, body))?;
         Ok(ApiResponseStream { runtime: runtime()?, body, unread: Bytes::new() })
     }
 
@@ -156,7 +162,7 @@ impl NodeApiEndpoint {
     ) -> Result<String, CommandFailure> {
         let time = if method == Method::GET { time } else { time.max(API_CHANGE_EXTRA_TIMEOUT_MIN) };
         self.wait(API_RESPONSE_TIMEOUT + time, async {
-            self.text(self.accepted(method, path, body).await?).await
+            self.read_body_text(self.send_authenticated_request(method, path, body).await?).await
         })
     }
 
@@ -166,20 +172,25 @@ impl NodeApiEndpoint {
         answer: impl Future<Output = Result<T, CommandFailure>>,
     ) -> Result<T, CommandFailure> {
         let answer = runtime()?.block_on(async { tokio::time::timeout(time, answer).await });
-        answer.map_err(|_| self.no_answer(HttpError::Timeout))?
+        answer.map_err(|_| self.no_response_failure(HttpError::Timeout))?
     }
 
     /// Sends a request with the token. Returns the body of a success, and the reason of a refusal as an error.
-    async fn accepted(&self, method: Method, path: &str, body: &str) -> Result<Incoming, CommandFailure> {
-        self.success(self.send(method, path, body, self.token()?).await?).await
+    async fn send_authenticated_request(
+        &self,
+        method: Method,
+        path: &str,
+        body: &str,
+    ) -> Result<Incoming, CommandFailure> {
+        self.body_if_success(self.send(method, path, body, self.token()?).await?).await
     }
 
-    async fn success(&self, response: Response<Incoming>) -> Result<Incoming, CommandFailure> {
+    async fn body_if_success(&self, response: Response<Incoming>) -> Result<Incoming, CommandFailure> {
         let (head, body) = response.into_parts();
         if head.status.is_success() {
             return Ok(body);
         }
-        let body = self.text(body).await?;
+        let body = self.read_body_text(body).await?;
         let reason = serde_json::from_str::<ErrorView>(&body).map_or(body, |view| view.error);
         Err(CommandFailure::Answer(format!("{} answers {}: {reason}", self.base(), head.status)))
     }
@@ -206,17 +217,18 @@ impl NodeApiEndpoint {
                 .insert(AUTHORIZATION, value.parse().map_err(|_| unusable("the API token is not one line"))?);
         }
         let response =
-            HttpClient::for_command(&url).send(method, &url, &headers, body.to_owned().into()).await;
-        response.map_err(|error| self.no_answer(error))
+            HttpClient::for_cli_command(&url).send(method, &url, &headers, body.to_owned().into()).await;
+        response.map_err(|error| self.no_response_failure(error))
     }
 
-    async fn text(&self, body: Incoming) -> Result<String, CommandFailure> {
-        let body = read_body(body, API_RESPONSE_BYTES_MAX).await.map_err(|error| self.no_answer(error))?;
+    async fn read_body_text(&self, body: Incoming) -> Result<String, CommandFailure> {
+        let body =
+            read_body(body, API_RESPONSE_BYTES_MAX).await.map_err(|error| self.no_response_failure(error))?;
         Ok(String::from_utf8(body.into())
             .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into()))
     }
 
-    fn no_answer(&self, error: HttpError) -> CommandFailure {
+    fn no_response_failure(&self, error: HttpError) -> CommandFailure {
         let advice = "is the node running, and is this its HTTP address (--http)?";
         CommandFailure::Answer(format!("no answer from {}: {error}; {advice}", self.base()))
     }

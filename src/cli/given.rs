@@ -19,7 +19,7 @@ pub(super) struct NodeConfigArgs {
 
 impl NodeConfigArgs {
     /// Logs a warning for each misspelt environment variable.
-    pub(super) fn warn_of_misspelled(&self) {
+    pub(super) fn warn_of_misspelled_env_vars(&self) {
         let names = std::env::vars_os().filter_map(|(name, _)| name.into_string().ok());
         for (name, meant) in Sources::misspelled(names) {
             tracing::warn!(

@@ -156,7 +156,7 @@ impl PermissionQuestion {
             let unknown = || format!("--listener: there is no {name:?}, but {}", names.join(", "));
             let listener = listeners.into_iter().find(|listener| listener.name == name);
             let table = config.listener.iter().find(|table| table.name == name);
-            own_path = table.and_then(|table| table.own_text("acl_file")).map(str::to_owned);
+            own_path = table.and_then(|table| table.override_text("acl_file")).map(str::to_owned);
             config = listener.ok_or_else(|| CommandFailure::Usage(unknown()))?.config;
         }
         let node_path = || resolution.given.get("acl_file").map(|(_, path)| path.clone());

@@ -72,10 +72,10 @@ impl LoadedSettings {
 
     /// Reads the certificates, keys, revocation lists and secrets again if one of them has changed. All other settings stay, because
     /// an operator may be in the middle of editing them.
-    pub async fn follow_files(&mut self, node: &Node) {
+    pub async fn reload_changed_credentials(&mut self, node: &Node) {
         let paths = self.paths();
         let Ok(stamps) = spawn_blocking(move || stamps(paths)).await else { return };
-        if !self.watch.handle_look(stamps) {
+        if !self.watch.handle_file_stamps(stamps) {
             return;
         }
         let (mut config, secret_files) = (self.config.clone(), self.secret_files.clone());
@@ -111,7 +111,7 @@ impl LoadedSettings {
 
 impl FileWatch {
     /// Handles a look at the files. Returns whether they are to be read now.
-    fn handle_look(&mut self, stamps: FileStamps) -> bool {
+    fn handle_file_stamps(&mut self, stamps: FileStamps) -> bool {
         let is_due = stamps == self.seen && stamps != self.read;
         if is_due {
             self.read.clone_from(&stamps);
@@ -160,7 +160,7 @@ mod tests {
         let mut watch = FileWatch { read: pair(1, 1), seen: FileStamps::new() };
         let looks = [(1, 1), (1, 1), (2, 1), (2, 2), (2, 2), (2, 2)];
         assert_eq!(
-            looks.map(|(certificate, key)| watch.handle_look(pair(certificate, key))),
+            looks.map(|(certificate, key)| watch.handle_file_stamps(pair(certificate, key))),
             [false, false, false, false, true, false]
         );
     }

@@ -42,11 +42,11 @@ impl RunArgs {
         let files = open_files::raise_open_file_limit();
         let log = logging::init(&config.log_level, config.log_format);
         open_files::warn_if_too_few(files, config.limits.max_connections);
-        self.given.warn_of_misspelled();
+        self.given.warn_of_misspelled_env_vars();
         runtime_with(None)?.block_on(async {
             tokio::select! {
                 served = self.serve(settings, &log) => served,
-                never = log.tell_missing() => match never {},
+                never = log.report_dropped_lines() => match never {},
             }
         })
     }
@@ -94,7 +94,7 @@ impl RunArgs {
                 asker = requests.recv() => asker,
                 _ = looks.tick() => {
                     tokio::select! {
-                        () = settings.follow_files(&node) => {}
+                        () = settings.reload_changed_credentials(&node) => {}
                         () = manager.keep_alive() => {}
                     }
                     continue;

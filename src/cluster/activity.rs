@@ -77,7 +77,7 @@ impl PeriodicWorkWatch {
     }
 
     /// Waits until there is activity for which the periodic task has to run.
-    pub async fn active(&self) {
+    pub async fn wait_until_active(&self) {
         let noted = self.activity.noted.notified();
         if !self.is_active() {
             noted.await;
@@ -88,7 +88,7 @@ impl PeriodicWorkWatch {
     /// Returns when the round should have begun.
     pub async fn pause(&mut self, busy: Duration, idle: Duration) -> Instant {
         let mut due = wakeups::next_aligned_tick(clock::now(), idle);
-        if timeout_at(due.into(), self.active()).await.is_ok() {
+        if timeout_at(due.into(), self.wait_until_active()).await.is_ok() {
             due = due.min(wakeups::next_aligned_tick(clock::now(), busy));
             sleep_until(due.into()).await;
         }

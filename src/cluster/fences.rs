@@ -118,7 +118,7 @@ impl InFlightPublishFences {
     /// closed without one if that takes long, or the origin cannot be reached.
     pub fn await_publishes_of(self: &Arc<Self>, origin: IncarnationId) -> oneshot::Receiver<()> {
         let ((done, awaited), fences) = (oneshot::channel(), self.clone());
-        spawn(timeout(4 * self.context.move_timeout_with(Some(&origin)), async move {
+        spawn(timeout(4 * self.context.session_move_timeout_with(Some(&origin)), async move {
             let peer = fences.context.peers.find(&origin.name)?;
             let fenced = fences.ask_fence(&origin, None).await?;
             fences.streams.receive(&peer, &origin, fenced.sequence).await;
@@ -136,7 +136,7 @@ impl InFlightPublishFences {
         token: u64,
         to: Option<(IncarnationId, u64)>,
     ) {
-        let Some(answers) = self.context.enter_answer() else { return };
+        let Some(answers) = self.context.try_peer_request_permit() else { return };
         let fences = self.clone();
         spawn(async move {
             // The owner has announced its routes, but they may not arrive in time.
@@ -150,7 +150,7 @@ impl InFlightPublishFences {
             grace_period::wait_for_publishes_being_routed().await;
             drop(answers);
             let Some(peer) = fences.context.peers.find(&asker.name) else { return };
-            let sequence = peer.last_forward();
+            let sequence = peer.last_forward_sequence();
             let answer = match to {
                 None => HandoverMessage::Fenced { token, sequence },
                 Some(_) => HandoverMessage::FencedAfter { token, sequence, publishes, unused: Vec::new() },
@@ -161,12 +161,12 @@ impl InFlightPublishFences {
 
     /// Tells `asker` that this node does not have the session `id`. First waits for the other nodes to receive this
     /// node's publishes, because the will of the client's last connection may be among them.
-    pub(super) fn answer_nothing(self: &Arc<Self>, asker: IncarnationId, id: Box<str>) {
-        let Some(answers) = self.context.enter_answer() else { return };
+    pub(super) fn answer_session_not_here(self: &Arc<Self>, asker: IncarnationId, id: Box<str>) {
+        let Some(answers) = self.context.try_peer_request_permit() else { return };
         let fences = self.clone();
         spawn(async move {
             grace_period::wait_for_publishes_being_routed().await;
-            fences.settle_publishes().await;
+            fences.await_own_publishes_received().await;
             drop(answers);
             fences.context.send(&asker, &HandoverMessage::Nothing { id });
         });
@@ -175,12 +175,12 @@ impl InFlightPublishFences {
     /// Waits until all nodes that can be reached have the messages that this node has published by now, both retained
     /// ones and those for their subscribers. So everything that a client publishes on its next node comes later. Takes
     /// at most a quarter of the time that a connect waits for a session.
-    pub(super) async fn settle_publishes(&self) {
-        let deadline = Instant::now() + self.context.move_timeout() / 4;
-        let _ = timeout_at(deadline, self.sets.settle_own(RETAINED_SET)).await;
-        let _ = timeout_at(deadline, self.sets.settle_own(SITE_LOCAL_RETAINED_SET)).await;
+    pub(super) async fn await_own_publishes_received(&self) {
+        let deadline = Instant::now() + self.context.session_move_timeout() / 4;
+        let _ = timeout_at(deadline, self.sets.await_own_changes_replicated(RETAINED_SET)).await;
+        let _ = timeout_at(deadline, self.sets.await_own_changes_replicated(SITE_LOCAL_RETAINED_SET)).await;
         for peer in self.context.peers.all() {
-            let last = peer.last_forward();
+            let last = peer.last_forward_sequence();
             let is_waiting = || peer.is_awaited() && peer.is_reachable() && !peer.stream().is_done(last);
             peer.progress.wait_while(deadline.into_std(), is_waiting).await;
         }
@@ -214,7 +214,7 @@ impl InFlightPublishFences {
         }
     }
 
-    pub(super) fn handle_fenced(&self, token: u64, fenced: PublishFenceReply) {
+    pub(super) fn handle_fence_reply(&self, token: u64, fenced: PublishFenceReply) {
         if let Some(asker) = self.open.lock().remove(&token) {
             let _ = asker.send(fenced);
         }

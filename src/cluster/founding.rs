@@ -27,7 +27,7 @@ impl ClusterAge {
     }
 
     /// Returns whether this node is still joining, and lacks the founding time of a reachable member.
-    pub(super) fn awaits_announcement(&self, context: &ClusterContext) -> bool {
+    pub(super) fn awaits_peer_founding_time(&self, context: &ClusterContext) -> bool {
         self.founded().is_none()
             && context.reachable().iter().any(|it| age_of(context, it) == MemberClusterAge::Unheard)
     }
@@ -43,7 +43,7 @@ impl ClusterAge {
     }
 
     /// Compares this node's founding time with those of the reachable members, and reports a possible loss if it has
-    /// accepted publishes apart from an older cluster. Called periodically. `was_emptied` is `None` until the node
+    /// accepted publishes apart from an older cluster. Called periodically. `has_lost_disk_state` is `None` until the node
     /// serves clients. If it is `Some(true)`, all publishes of earlier incarnations count as one further publish.
     pub(super) fn review(
         &self,
@@ -62,7 +62,7 @@ impl ClusterAge {
         drop(founding);
         if let Some((count, member)) = missed {
             let receiver = BacklogReceiver::Node(members[member].name.as_str());
-            context.blocks().note_exit(
+            context.blocks().note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Unjoined),
                 receiver,
                 || CountedPublishIds::unnamed(count),
@@ -72,7 +72,7 @@ impl ClusterAge {
             founded.filter(|_| founded != before || !transport.has_announced(CLUSTER_FOUNDED_AT_KEY))
         {
             transport.announce(CLUSTER_FOUNDED_AT_KEY, founded.to_string());
-            transport.note_identity_changed();
+            transport.note_identity_file_outdated();
         }
     }
 }

@@ -50,42 +50,48 @@ impl EndedOriginForwarder {
 
     /// Handles a batch of messages that `from` delivers in place of their origin, or the acknowledgement of such a
     /// batch. `from` may be this node.
-    pub(in crate::cluster) fn handle_heir(self: &Arc<Self>, from: &IncarnationId, message: HeirMessage) {
+    pub(in crate::cluster) fn handle_inherited_batch_or_ack(
+        self: &Arc<Self>,
+        from: &IncarnationId,
+        message: HeirMessage,
+    ) {
         match message {
-            HeirMessage::Forwards(origin, forwards) => self.take_from_heir(from, origin, forwards),
+            HeirMessage::Forwards(origin, forwards) => {
+                self.receive_inherited_forwards(from, origin, forwards)
+            }
             HeirMessage::Ack(origin, sequence, released) => {
                 let name = ForwardStreamId { origin, to: from.name.clone() };
-                self.streams.handle_heir_ack(&name, from, sequence, released);
+                self.streams.handle_inherited_stream_ack(&name, from, sequence, released);
                 self.send_inherited(&name, from, clock::now());
-                self.streams.keep_order(&self.context.me(), clock::now());
+                self.streams.pause_behind_inherited_streams(&self.context.me(), clock::now());
             }
         }
     }
 
     /// Sends a batch of an inherited stream, or its acknowledgement, to the node `to`, which may be this node.
-    fn tell_heir(self: &Arc<Self>, to: &IncarnationId, message: HeirMessage) {
+    fn send_inherited_batch_or_ack(self: &Arc<Self>, to: &IncarnationId, message: HeirMessage) {
         if to.name != *self.context.name_of_node() {
             return self.context.tell(to, &CustodyMessage::Heir(message));
         }
         let (heirs, me) = (self.clone(), to.clone());
-        spawn(async move { heirs.handle_heir(&me, message) });
+        spawn(async move { heirs.handle_inherited_batch_or_ack(&me, message) });
     }
 
-    fn take_from_heir(
+    fn receive_inherited_forwards(
         self: &Arc<Self>,
         heir: &IncarnationId,
         origin: IncarnationId,
         forwards: Vec<HeirForward>,
     ) {
-        let Some(answer) = self.context.enter_answer() else { return };
+        let Some(answer) = self.context.try_peer_request_permit() else { return };
         if !self.readers.knows(origin_id_of(&origin)) {
-            self.sets.note_uncertain([origin.clone()]);
+            self.sets.note_unconfirmed_origins([origin.clone()]);
             self.readers.meet_origins([origin_id_of(&origin)]);
         }
         let (received, now) = (self.streams.inbound().stream(&origin), clock::now());
         let mut inbound = self.context.host.open_inbound(Arc::new(InheritedStreamOrigin(origin.clone())));
         inbound.begin(now);
-        inbound.expect_late();
+        inbound.begin_delayed_burst();
         for (sequence, PublishNumberAndStamp { number, retained }, message) in forwards {
             let mut received = received.lock();
             if received.admit_from_heir(sequence, number)
@@ -103,9 +109,10 @@ impl EndedOriginForwarder {
             while !held.may_send(inbound.crowd(), clock::now()) {
                 tokio::time::sleep(BATCH_DELIVERED_CHECK_EVERY).await;
             }
-            let (accepted, released) =
-                received.lock().acknowledgement_for_heir(&heirs.streams.floors(), origin_id_of(&origin));
-            heirs.tell_heir(&heir, HeirMessage::Ack(origin, accepted, released));
+            let (accepted, released) = received
+                .lock()
+                .acknowledgement_for_heir(&heirs.streams.lock_retention_pins(), origin_id_of(&origin));
+            heirs.send_inherited_batch_or_ack(&heir, HeirMessage::Ack(origin, accepted, released));
             drop(answer);
         });
     }
@@ -120,17 +127,17 @@ impl EndedOriginForwarder {
                 _ if name.to == me.name => self.send_inherited(name, &me, now),
                 // This incarnation inherits its own stream only when the destination has left. A reachable node with
                 // that name is then a new member, and must not get the stream.
-                Some(to) if name.origin != me && self.context.is_understood(&to) => {
+                Some(to) if name.origin != me && self.context.is_protocol_compatible(&to) => {
                     self.send_inherited(name, &to, now)
                 }
-                _ => self.streams.age_inherited(name, self.sets.started(), now),
+                _ => self.streams.expire_inherited_forwards(name, self.sets.started(), now),
             }
         }
         if !names.is_empty() {
-            streams.tidy_inherited();
+            streams.page_out_and_prune_inherited();
             self.context.activity.note_if(|| streams.unsaved_forwards() > 0);
-            streams.keep_order(&me, now);
-            let (key, value) = streams.published_key();
+            streams.pause_behind_inherited_streams(&me, now);
+            let (key, value) = streams.inherited_origins_gossip_entry();
             self.transport.announce(&key, value);
         }
     }
@@ -145,7 +152,7 @@ impl EndedOriginForwarder {
             });
         };
         if let Some(batch) = self.streams.poll_inherited(name, to, load, now) {
-            self.tell_heir(to, batch);
+            self.send_inherited_batch_or_ack(to, batch);
         }
     }
 }

@@ -23,14 +23,16 @@ const STOP_PEER_SYNC_TIMEOUT: Duration = Duration::from_secs(2);
 impl Cluster {
     /// Starts the tasks that communicate with other nodes.
     pub async fn start(self: &Arc<Self>, endpoint: ClusterSockets) -> Result<(), StartError> {
-        self.streams.keep_order(&self.context.me(), clock::now());
+        self.streams.pause_behind_inherited_streams(&self.context.me(), clock::now());
         self.sets.review_heirs();
         let had = self.streams.inbound().received();
-        self.sets.note_uncertain(had.keys().filter(|it| it.name != *self.context.name_of_node()).cloned());
+        self.sets.note_unconfirmed_origins(
+            had.keys().filter(|it| it.name != *self.context.name_of_node()).cloned(),
+        );
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
         self.readers.note_known(had.into_keys().chain(earlier));
         self.start_transport(endpoint).await?;
-        self.transport.spawn(self.clone().keep_time());
+        self.transport.spawn(self.clone().run_clock_sync());
         self.transport.spawn(tick::run(self.clone()));
         let replicas = self.replicas.clone();
         self.transport
@@ -47,7 +49,7 @@ impl Cluster {
     /// Prepares a stop: waits until moving sessions have arrived, and the reachable peers have all forwarded and
     /// retained messages, at most until `deadline`. The next save then includes all forwarded messages that peers still
     /// need, and the packet identifiers of all QoS 2 publishes.
-    pub async fn finish_work(&self, deadline: Instant) {
+    pub async fn flush_before_stop(&self, deadline: Instant) {
         wait_while(deadline, || {
             self.handovers.has_moves() || self.context.peers.has_backlog() || self.sets.has_retained_waiters()
         })
@@ -57,8 +59,8 @@ impl Cluster {
 
     /// Takes over the retained messages, users and bans of nodes that have ended, at most until `deadline`, and gives
     /// them to the linked peers. This node may be the only one that still has them.
-    pub async fn hand_on_orphans(&self, deadline: Instant) {
-        self.sets.share_losses(clock::now());
+    pub async fn hand_over_ended_nodes_data(&self, deadline: Instant) {
+        self.sets.replicate_loss_report(clock::now());
         let has_orphans = || {
             [RETAINED_SET, ACCESS_CONTROL_SET, SITE_LOCAL_RETAINED_SET]
                 .iter()
@@ -82,8 +84,9 @@ impl Cluster {
     /// Waits until the linked peers have everything that this node has written and forwarded, at most until `deadline`.
     /// Then tells them that it will not come back, and ends.
     pub async fn leave(self: &Arc<Self>, deadline: Instant) {
-        let is_waiting =
-            |peer: &Arc<Peer>| (peer.link().is_some() || peer.is_reachable()) && !peer.is_drained();
+        let is_waiting = |peer: &Arc<Peer>| {
+            (peer.link().is_some() || peer.is_reachable()) && !peer.is_all_sent_and_acked()
+        };
         wait_while(deadline, || {
             self.context.peers.all().iter().any(is_waiting) || !self.sets.peers_have_own_changes()
         })

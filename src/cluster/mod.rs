@@ -206,14 +206,14 @@ impl Cluster {
 
 impl SetWatcher for Cluster {
     fn handle_claim(&self, winner: &Winner) {
-        self.handovers.handle_won(winner);
+        self.handovers.handle_winning_peer_claim(winner);
     }
 
     fn handle_claim_ended(&self, latest: &Winner) {
-        self.handovers.handle_cleared(latest);
+        self.handovers.handle_claims_cleared(latest);
     }
 
-    fn handle_incarnation(&self) {
+    fn handle_own_new_incarnation(&self) {
         self.replicas.begin_replica_anew();
     }
 }

@@ -81,7 +81,7 @@ impl PeerPaths {
                     _ => {}
                 }
             }
-            (it.node.me().clone(), state.read(it, own), state.publish(&mut it.node, network, now))
+            (it.node.me().clone(), state.read(it, own), state.publish_own_links(&mut it.node, network, now))
         });
         let kind = (is_slow(network), network.is_thin);
         if std::mem::replace(&mut state.kind, kind) != kind || is_changed {
@@ -108,7 +108,7 @@ impl PeerPaths {
     }
 
     /// Tells the membership protocol by which link or path each member is reached. `paths` has the chosen paths.
-    fn share_paths(
+    fn report_paths_to_membership(
         &self,
         paths: &[(&IncarnationId, &Path)],
         links: &BTreeMap<u64, Arc<Link>>,
@@ -157,14 +157,14 @@ impl PeerPaths {
     }
 
     /// Handles the end of a link or a WAN link: finds other paths for the peers that were reached through it.
-    pub(super) fn handle_carrier_down(&self, link: &Link, now: Instant) {
+    pub(super) fn handle_any_link_down(&self, link: &Link, now: Instant) {
         let carried = link.carried.peers();
         self.review(now);
         for peer in carried {
             if peer.way().is_some_and(|(first, _)| first == link.id) {
-                peer.end_route();
+                peer.end_relay_path();
             }
-            peer.confirm_unreachable(now);
+            peer.confirm_publishes_if_unreachable(now);
         }
         self.context.changes.note();
     }
@@ -183,7 +183,7 @@ impl PeerPaths {
         let silent_since = link.pings.lock().silent_since();
         let proof = *link.proof.lock();
         let moved = self.transport.locator.book().changed(&link.incarnation_id.name);
-        if peer.gauge.lock().has_moved(moved) {
+        if peer.gauge.lock().have_addresses_changed(moved) {
             link.test(now);
         }
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
@@ -212,7 +212,7 @@ impl PeerPaths {
         network: NetworkConditions,
         now: Instant,
     ) {
-        let queueing = if network.is_strained() { network.queueing } else { Duration::ZERO };
+        let queueing = if network.is_network_congested() { network.queueing } else { Duration::ZERO };
         let (context, mut longest, mut has_direct, mut has_routed) =
             (&self.context, Duration::ZERO, Vec::new(), false);
         let mut ways = BTreeMap::new();
@@ -231,7 +231,7 @@ impl PeerPaths {
         ways.keys().for_each(|name| drop(context.peers.find_or_insert(name)));
         for peer in context.peers.all().into_iter().filter(|peer| !peer.is_far()) {
             let Some((incarnation_id, is_alive, path)) = ways.remove(peer.name()) else {
-                peer.review_route(None, Default::default(), false, now);
+                peer.update_relay_path(None, Default::default(), false, now);
                 continue;
             };
             let route = links.get(&path.first).filter(|_| !path.through.is_empty()).map(|via| RelayPath {
@@ -250,7 +250,7 @@ impl PeerPaths {
             if delay.round_trip.is_zero() && on_link > UNMEASURED_PATH_ROUND_TRIP {
                 delay.round_trip = on_link.min(LINK_STATE_PUBLISH_DELAY_MAX);
             }
-            if peer.review_route(route, delay, is_alive, now) {
+            if peer.update_relay_path(route, delay, is_alive, now) {
                 context.counters.path_changes.inc();
                 context.changes.note();
                 log_peer_path(incarnation_id, path);
@@ -267,8 +267,8 @@ impl PeerPaths {
         // Without a full mesh, relayed paths are normal, and datagrams still pass between nodes without a link.
         let is_sparse =
             has_routed && (self.sets.node().is_full_mesh() || has_direct.len() < members.len().isqrt());
-        self.transport.gossip_with(if is_sparse { &has_direct } else { &[] });
-        self.share_paths(&chosen, links, is_sparse, now);
+        self.transport.set_legacy_heartbeat_peers(if is_sparse { &has_direct } else { &[] });
+        self.report_paths_to_membership(&chosen, links, is_sparse, now);
     }
 }
 
@@ -287,10 +287,16 @@ impl PathsState {
 
     /// Writes this node's links to the set, if a path may depend on their changes. Each change goes to all nodes, so a
     /// slow network gets several together. Returns the time until which changes are held back.
-    fn publish(&mut self, node: &mut Node, network: NetworkConditions, now: Instant) -> Option<Instant> {
+    fn publish_own_links(
+        &mut self,
+        node: &mut Node,
+        network: NetworkConditions,
+        now: Instant,
+    ) -> Option<Instant> {
         let (own, published) = (&self.own, &self.published);
         if own == published
-            || own.keys().eq(published.keys()) && self.graph.is_flat(own, published, is_slow(network))
+            || own.keys().eq(published.keys())
+                && self.graph.are_all_paths_direct(own, published, is_slow(network))
         {
             return None;
         }

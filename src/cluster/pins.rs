@@ -64,7 +64,7 @@ impl MovedSessionPins {
 
     /// Returns when to call [`MovedSessionPins::handle_tick`].
     pub(super) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
-        (!self.streams.floors().is_empty()).then(|| next_waiting_tick(now))
+        (!self.streams.lock_retention_pins().is_empty()).then(|| next_waiting_tick(now))
     }
 
     /// Asks the owners of moved sessions whether origins must still keep messages for them. Releases the pins (marked
@@ -78,15 +78,17 @@ impl MovedSessionPins {
         let is_early = |asked: &mut Instant| {
             now < *asked + PIN_QUERY_INTERVAL_AND_BATCH.0 + 4 * self.context.congestion_pause()
         };
-        if self.streams.floors().is_empty() || self.table.lock().asked.as_mut().is_some_and(is_early) {
+        if self.streams.lock_retention_pins().is_empty()
+            || self.table.lock().asked.as_mut().is_some_and(is_early)
+        {
             return;
         }
         self.table.lock().asked = Some(now);
-        let mut pins = self.streams.floors().next_pins_to_check(PIN_QUERY_INTERVAL_AND_BATCH.1);
+        let mut pins = self.streams.lock_retention_pins().next_pins_to_check(PIN_QUERY_INTERVAL_AND_BATCH.1);
         // Skip sessions that are still moving: the next owner may not have the snapshot yet.
         pins.retain(|pin| !departs(&pin.client));
-        let (presence, me) = (self.sets.presence(now), self.context.me());
-        self.sets.want_heirs(&presence, pins.iter().map(|pin| pin.origin));
+        let (presence, me) = (self.sets.origin_presence(now), self.context.me());
+        self.sets.request_heir_search(&presence, pins.iter().map(|pin| pin.origin));
         let is_current = self.sets.is_current(&presence);
         let (mut not_needed, mut questions) =
             (Vec::new(), BTreeMap::<IncarnationId, Vec<StreamRetentionPinId>>::new());
@@ -104,7 +106,7 @@ impl MovedSessionPins {
         self.release_pins(&not_needed);
         self.answer_needs(me.name.as_str(), questions.remove(&me).unwrap_or_default(), is_known);
         questions.retain(|owner, _| self.context.has_way_to(owner));
-        if !self.may_ask(questions.values().map(Vec::len).sum(), now) {
+        if !self.is_pin_query_due(questions.values().map(Vec::len).sum(), now) {
             return;
         }
         for (owner, pins) in questions {
@@ -116,7 +118,7 @@ impl MovedSessionPins {
 
     /// Returns whether it is time to ask other nodes about these `pins` again. While their count stays unchanged, the
     /// pause grows: it is an eighth of the time since the count last changed.
-    fn may_ask(&self, pins: usize, now: Instant) -> bool {
+    fn is_pin_query_due(&self, pins: usize, now: Instant) -> bool {
         let (round_trip, mut table) = (self.context.round_trip(), self.table.lock());
         let same =
             table.repeated.filter(|(former, ..)| *former == pins && pins < PIN_QUERY_INTERVAL_AND_BATCH.1);
@@ -145,7 +147,8 @@ impl MovedSessionPins {
         let open: BTreeMap<&IncarnationId, u64> =
             open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
         // If the session still lacks messages of this node's own publishers, pin this node's stream to itself, too.
-        let kept = self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward());
+        let kept =
+            self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward_sequence());
         let kept = behind.contains(&me).then_some((me, SessionStreamPosition { sequence: kept, from: 0 }));
         let streams: Vec<_> =
             open.keys().map(|incarnation_id| self.streams.inbound().stream(incarnation_id)).collect();
@@ -158,7 +161,7 @@ impl MovedSessionPins {
             after: positions.chain(kept).collect(),
         };
         let state = session.state(&mut own, &fence.received, portion, self.context.is_far(&owner.name))?;
-        let (mut floors, claim) = (self.streams.floors(), own.claim);
+        let (mut floors, claim) = (self.streams.lock_retention_pins(), own.claim);
         self.context.activity.note();
         let pins = own.after.into_iter().map(|(origin, position)| {
             floors.pin(client, StreamRetentionPin { claim, origin, position: position.sequence });
@@ -172,8 +175,13 @@ impl MovedSessionPins {
     pub(super) fn keep_routes(&self, client: &str, pins: &[StreamRetentionPinId], filters: Vec<TopicFilter>) {
         let present = if pins.is_empty() { return } else { self.sets.possible_origins() };
         if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
-            self.sets.add_interest(&unshared_subscription_filters(&filters), &[], true, clock::now());
-            self.streams.floors().keep_routes(client, filters);
+            self.sets.add_subscriber_routes(
+                &unshared_subscription_filters(&filters),
+                &[],
+                true,
+                clock::now(),
+            );
+            self.streams.lock_retention_pins().keep_routes(client, filters);
             self.drop_routes_without_pins(client);
         }
     }
@@ -185,10 +193,10 @@ impl MovedSessionPins {
         if filters.is_empty() {
             return;
         }
-        self.sets.add_interest(&unshared_subscription_filters(&filters), &[], true, clock::now());
-        self.streams.floors().meet(self.streams.number());
-        self.streams.open_own_stream();
-        if let Some(index) = self.context.peers.index_of(&self.stand_in()) {
+        self.sets.add_subscriber_routes(&unshared_subscription_filters(&filters), &[], true, clock::now());
+        self.streams.lock_retention_pins().meet(self.streams.number());
+        self.streams.open_stream_to_self();
+        if let Some(index) = self.context.peers.index_of(&self.placeholder_incarnation()) {
             filters.sort_unstable();
             filters.dedup();
             self.context.host.insert_routes(&filters, index);
@@ -197,22 +205,22 @@ impl MovedSessionPins {
     }
 
     /// Stops keeping this node's own publishes for sessions that have moved off it, once no such session needs them.
-    fn drop_own_routes(&self) {
-        if self.streams.floors().of(self.streams.number()).is_some() {
+    fn stop_keeping_own_publishes(&self) {
+        if self.streams.lock_retention_pins().of(self.streams.number()).is_some() {
             return;
         }
         let filters = std::mem::take(&mut self.table.lock().own_routes);
         if !filters.is_empty()
-            && let Some(index) = self.context.peers.index_of(&self.stand_in())
+            && let Some(index) = self.context.peers.index_of(&self.placeholder_incarnation())
         {
             filters.iter().for_each(|filter| self.context.host.remove_route(filter, index));
-            self.context.peers.release_index(&self.stand_in());
+            self.context.peers.release_index(&self.placeholder_incarnation());
         }
     }
 
     /// Returns the placeholder incarnation under which `own_routes` are in the trie. It has number 2, because number 1
     /// is the placeholder for a node's route for all topics.
-    fn stand_in(&self) -> IncarnationId {
+    fn placeholder_incarnation(&self) -> IncarnationId {
         IncarnationId { name: self.context.name_of_node().clone(), incarnation: Incarnation(2) }
     }
 
@@ -220,15 +228,15 @@ impl MovedSessionPins {
     /// that they may drop the messages.
     pub(super) fn release_pins(&self, not_needed: &[StreamRetentionPinId]) {
         for pins in not_needed.chunk_by(|one, next| one.client == next.client) {
-            pins.iter().for_each(|pin| self.streams.floors().unpin(pin));
+            pins.iter().for_each(|pin| self.streams.lock_retention_pins().unpin(pin));
             self.drop_routes_without_pins(&pins[0].client);
             self.context.activity.note();
         }
-        self.drop_own_routes();
+        self.stop_keeping_own_publishes();
     }
 
     fn drop_routes_without_pins(&self, client: &str) {
-        let filters = self.streams.floors().take_routes(client);
+        let filters = self.streams.lock_retention_pins().take_routes_if_unpinned(client);
         if let Some(filters) = filters {
             self.sets.remove_interest(&unshared_subscription_filters(&filters), clock::now());
         }
@@ -236,7 +244,7 @@ impl MovedSessionPins {
 
     /// Tells a session's former owners which origins need no longer keep messages for it. Waits until the session's
     /// progress is stored.
-    pub(in crate::cluster) fn tell_not_needed(
+    pub(in crate::cluster) fn release_at_former_owners(
         self: &Arc<Self>,
         client: &str,
         not_needed: Vec<FinishedCatchUpRange>,
@@ -252,7 +260,10 @@ impl MovedSessionPins {
             }
             for FinishedCatchUpRange { former, claim, origin } in not_needed {
                 // If the former owner misses the message, it asks.
-                this.tell_pins(&former, vec![StreamRetentionPinId { client: client.clone(), origin, claim }]);
+                this.release_pins_on_node(
+                    &former,
+                    vec![StreamRetentionPinId { client: client.clone(), origin, claim }],
+                );
             }
         }));
     }
@@ -272,11 +283,11 @@ impl MovedSessionPins {
         });
         if !pins.is_empty() {
             let (this, former) = (self.clone(), former.to_owned());
-            self.context.host.when_stored(Box::new(move || this.tell_pins(&former, pins)));
+            self.context.host.when_stored(Box::new(move || this.release_pins_on_node(&former, pins)));
         }
     }
 
-    fn tell_pins(&self, former: &str, pins: Vec<StreamRetentionPinId>) {
+    fn release_pins_on_node(&self, former: &str, pins: Vec<StreamRetentionPinId>) {
         if former == self.context.name_of_node().as_str() {
             self.release_pins(&pins);
         } else if let Some(incarnation_id) = self.context.peers.destination(former) {

@@ -3,7 +3,7 @@
 //! | cause | the parts that run |
 //! |---|---|
 //! | the topology has [changed](super::ClusterContext::changes) | all, in the next round |
-//! | there was [activity](super::activity) | those that follow it, and those whose `poll_timeout` now names the next round |
+//! | there was [activity](super::activity_signal) | those that follow it, and those whose `poll_timeout` now names the next round |
 //! | the deadline of a part has come | that part |
 //! | the sweep, which is only a safety net | all |
 
@@ -86,7 +86,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
                 context.activity.note();
                 context.custody_news.notify();
             }
-            () = activity.active(), if !is_active => continue,
+            () = activity.wait_until_active(), if !is_active => continue,
             () = cluster.sets.wait_for_work(due) => {}
         }
         let now = clock::now();
@@ -101,11 +101,13 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         if is_sweep
             && !is_changed
             && !activity.is_active()
-            && let Some(part) = driver.find_unplanned(now)
+            && let Some(part) = driver.find_unscheduled_job(now)
         {
             // A wake-up is signalled after its change, so wait briefly before reporting it as missed.
-            let has_come = timeout(2 * BUSY_JOB_TICK_EVERY, activity.active()).await.is_ok();
-            if !has_come && !matches!(changes.has_changed(), Ok(true)) && driver.find_unplanned(now).is_some()
+            let has_come = timeout(2 * BUSY_JOB_TICK_EVERY, activity.wait_until_active()).await.is_ok();
+            if !has_come
+                && !matches!(changes.has_changed(), Ok(true))
+                && driver.find_unscheduled_job(now).is_some()
             {
                 report_missed_wakeup(part);
             }
@@ -138,7 +140,7 @@ impl TickDriver {
     }
 
     /// Returns the name of a periodic job that has work due soon but is not scheduled, which means a missed wake-up.
-    fn find_unplanned(&self, now: Instant) -> Option<&'static str> {
+    fn find_unscheduled_job(&self, now: Instant) -> Option<&'static str> {
         let is_near = |due: Option<Instant>| due.is_some_and(|due| due < now + RUN_ALL_PERIODIC_JOBS_EVERY);
         let mut unplanned =
             PERIODIC_JOBS.into_iter().zip(self.deadlines).filter(|(_, planned)| !is_near(*planned));
@@ -150,7 +152,7 @@ impl TickDriver {
         let Cluster { context, sets, streams, replicas, handovers, .. } = &*self.cluster;
         match part {
             PeriodicJob::Sites => self.cluster.poll_sites_timeout(now),
-            PeriodicJob::Life => replicas.has_life_to_review().then(|| next_busy_tick(now)),
+            PeriodicJob::Life => replicas.needs_lifecycle_review().then(|| next_busy_tick(now)),
             PeriodicJob::Members => sets.poll_members_timeout(now),
             PeriodicJob::Streams if sets.has_retained_waiters() => Some(next_busy_tick(now)),
             PeriodicJob::Streams => streams.poll_timeout(now),
@@ -168,24 +170,24 @@ impl TickDriver {
         let Cluster { context, transport, sets, replicas, heirs, readers, handovers, .. } = &*self.cluster;
         match part {
             PeriodicJob::Sites => self.cluster.review_sites(now),
-            PeriodicJob::Life => replicas.review_life(now),
+            PeriodicJob::Life => replicas.review_lifecycle(now),
             PeriodicJob::Members => {
                 sets.review_awaited_members(now);
                 sets.review_unknown_members(now);
                 sets.remove_left_peers(now);
                 sets.review_newcomers(now);
             }
-            PeriodicJob::Streams => self.cluster.review_streams(now),
+            PeriodicJob::Streams => self.cluster.tick_forward_streams(now),
             PeriodicJob::Replicas => replicas.handle_tick(now),
             PeriodicJob::Heirs => {
                 heirs.handle_tick(now);
                 sets.review_heirs();
-                readers.meet_present_origins();
+                readers.register_current_origins();
             }
             PeriodicJob::Handovers => handovers.handle_tick(now),
             PeriodicJob::Health if now >= self.next_health_check => {
                 context.events.note_all(self.health.poll_news(&sets.status(now), now));
-                context.events.sum_up();
+                context.events.summarize_session_moves();
                 // With many members, a check takes some time. It may take at most a hundredth of all time.
                 self.next_health_check = now + 100 * clock::since(now);
             }
@@ -202,13 +204,13 @@ impl TickDriver {
 }
 
 impl Cluster {
-    fn review_streams(&self, now: Instant) {
+    fn tick_forward_streams(&self, now: Instant) {
         for peer in self.context.peers.all() {
             peer.handle_round(now, self.context.config.puback_timeout);
             self.context.counters.late_lost.inc_by(peer.stream().take_dropped_accepted());
         }
         if self.streams.unsaved_forwards() > 0 {
-            self.context.host.want_batch();
+            self.context.host.request_save();
         }
         if self.context.blocks().budget().overflow == Overflow::Refuse {
             self.transport.announce(
@@ -216,13 +218,13 @@ impl Cluster {
                 if self.context.blocks().is_full() { "1" } else { "" }.to_owned(),
             );
         }
-        self.streams.drop_own_stream(now);
-        self.streams.tell_released();
-        self.streams.relieve_buffers(now);
+        self.streams.drop_unused_stream_to_self(now);
+        self.streams.send_release_acks();
+        self.streams.drop_oldest_over_budget(now);
         self.streams.warn_of_losses(now);
         self.sets.release_retained_waiters(now);
         self.shared.share_again(now);
-        self.streams.review_sieves(
+        self.streams.update_forward_filters(
             |of, routes| self.sets.has_routes_of(of, routes),
             |name| self.sets.is_unknown(name),
             now,

@@ -41,7 +41,7 @@ impl InterNodeRequest for GetTime {
 impl Cluster {
     /// Answers requests for this node's clocks, and polls the members' clocks to set the cluster's time. Runs until the
     /// node stops.
-    pub(super) async fn keep_time(self: Arc<Self>) {
+    pub(super) async fn run_clock_sync(self: Arc<Self>) {
         self.requests.dispatcher.serve_async(&self.context, |GetTime { has_moved }, context| {
             if has_moved {
                 context.clock.doubt();
@@ -66,29 +66,29 @@ impl Cluster {
             for members in members.chunks(CLOCK_VOTERS_MAX) {
                 join_all(members.iter().map(|it| self.read_clock_of(it, has_moved))).await;
             }
-            self.decide_time();
+            self.set_time_from_readings();
             (voted, repeats) = (clock::now(), repeats + 1);
         }
     }
 
     /// Sets the cluster's time on this node from the known clock readings of the members.
-    pub fn decide_time(&self) {
+    pub fn set_time_from_readings(&self) {
         let others = self.sets.other_members().union(&self.transport.persistent_members()).count();
         self.context.clock.decide(1 + others.max((!self.transport.is_cluster_of_one()).into()));
     }
 
-    /// Measures how far the members' clocks are [ahead](super::time::ClusterClock::lead_us), where that is due, and
+    /// Measures how far the members' clocks are [ahead](super::time::ClusterClock::largest_member_lead_us), where that is due, and
     /// then pauses. Call this in a loop while the measurements are needed.
-    pub async fn measure_leads(&self) {
+    pub async fn measure_clock_leads(&self) {
         let (context, mut due) = (&self.context, self.context.reachable());
         due.retain(|peer| {
             // Ask less often over a path with a long round trip, which often has little bandwidth, too.
             let near = (200 * context.round_trip_to(peer))
                 .clamp(MEASURE_CLOCK_LEAD_EVERY.0, MEASURE_CLOCK_LEAD_EVERY.1);
             let every = if context.is_far(&peer.name) { MEASURE_CLOCK_LEAD_EVERY.1 } else { near };
-            context.clock.read_at(&peer.name).is_none_or(|at| clock::since(at) >= every)
+            context.clock.last_reading_at(&peer.name).is_none_or(|at| clock::since(at) >= every)
         });
-        due.thin_sort_by_key(|peer| context.clock.read_at(&peer.name));
+        due.small_code_sort_by_key(|peer| context.clock.last_reading_at(&peer.name));
         for peer in due.iter().take(CLOCK_VOTERS_MAX) {
             self.read_clock_of(peer, false).await;
         }

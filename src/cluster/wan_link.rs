@@ -118,14 +118,14 @@ impl WanLink {
 
     pub(super) fn note_round_trip(&self, round_trip: Duration, now: Instant) {
         let round_trip = round_trip.clamp(Duration::from_micros(1), Duration::from_secs(60));
-        self.measure_queue(round_trip, now);
+        self.measure_queueing_delay(round_trip, now);
         let round_trips = &mut self.gauge.lock().round_trips;
         round_trips.handle_answer(round_trip, NetworkConditions::default(), now);
         self.counters.round_trip_micros.store(round_trips.smoothed().as_micros() as u64, Ordering::Relaxed);
         self.link.shortest_round_trip.store(round_trips.shortest().as_micros() as u64, Ordering::Relaxed);
     }
 
-    fn measure_queue(&self, round_trip: Duration, now: Instant) {
+    fn measure_queueing_delay(&self, round_trip: Duration, now: Instant) {
         let bytes =
             self.counters.sent.load(Ordering::Relaxed) + self.counters.received.load(Ordering::Relaxed);
         let (meter, before) = &mut *self.meter.lock();

@@ -30,7 +30,7 @@ pub(super) fn decode_reason<'a>(
     if version != ProtocolVersion::V500 || body.is_empty() {
         return Ok((ReasonCode::Success, Properties::NONE));
     }
-    let carrier = packet_type.carrier();
+    let carrier = packet_type.packet_type_bit();
     let reason = reason_code::decode(body.u8()?, carrier)?;
     if body.is_empty() {
         return Ok((reason, Properties::NONE));
@@ -63,7 +63,7 @@ pub(super) fn encode_reason(
     if version != ProtocolVersion::V500 {
         return Ok(());
     }
-    let carrier = packet_type.carrier();
+    let carrier = packet_type.packet_type_bit();
     let start = out.len();
     out.push(reason_code::encode(reason, carrier)?);
     property::encode(properties, carrier, version, omit, out)?;

@@ -87,7 +87,7 @@ pub(super) fn decode<'a>(
         StatedProtocol::Spoken(version) => version,
         StatedProtocol::UnknownLevel { level, .. } => return Err(DecodeError::ProtocolLevel(level)),
     };
-    header.check_minimal(version)?;
+    header.check_shortest_length_form(version)?;
     let flags = body.u8()?;
     let will_flags = parse_will_flags(flags, version)?;
     let clean_start = flags & CLEAN_START != 0;

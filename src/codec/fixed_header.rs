@@ -30,24 +30,24 @@ pub(super) enum PacketType {
 /// reason code.
 pub(super) type Carriers = u16;
 
-pub(super) const CONNECT: Carriers = PacketType::Connect.carrier();
-pub(super) const CONNACK: Carriers = PacketType::ConnAck.carrier();
-pub(super) const PUBLISH: Carriers = PacketType::Publish.carrier();
-pub(super) const PUBACK: Carriers = PacketType::PubAck.carrier();
-pub(super) const PUBREC: Carriers = PacketType::PubRec.carrier();
-pub(super) const PUBREL: Carriers = PacketType::PubRel.carrier();
-pub(super) const PUBCOMP: Carriers = PacketType::PubComp.carrier();
-pub(super) const SUBSCRIBE: Carriers = PacketType::Subscribe.carrier();
-pub(super) const SUBACK: Carriers = PacketType::SubAck.carrier();
-pub(super) const UNSUBSCRIBE: Carriers = PacketType::Unsubscribe.carrier();
-pub(super) const UNSUBACK: Carriers = PacketType::UnsubAck.carrier();
-pub(super) const DISCONNECT: Carriers = PacketType::Disconnect.carrier();
-pub(super) const AUTH: Carriers = PacketType::Auth.carrier();
+pub(super) const CONNECT: Carriers = PacketType::Connect.packet_type_bit();
+pub(super) const CONNACK: Carriers = PacketType::ConnAck.packet_type_bit();
+pub(super) const PUBLISH: Carriers = PacketType::Publish.packet_type_bit();
+pub(super) const PUBACK: Carriers = PacketType::PubAck.packet_type_bit();
+pub(super) const PUBREC: Carriers = PacketType::PubRec.packet_type_bit();
+pub(super) const PUBREL: Carriers = PacketType::PubRel.packet_type_bit();
+pub(super) const PUBCOMP: Carriers = PacketType::PubComp.packet_type_bit();
+pub(super) const SUBSCRIBE: Carriers = PacketType::Subscribe.packet_type_bit();
+pub(super) const SUBACK: Carriers = PacketType::SubAck.packet_type_bit();
+pub(super) const UNSUBSCRIBE: Carriers = PacketType::Unsubscribe.packet_type_bit();
+pub(super) const UNSUBACK: Carriers = PacketType::UnsubAck.packet_type_bit();
+pub(super) const DISCONNECT: Carriers = PacketType::Disconnect.packet_type_bit();
+pub(super) const AUTH: Carriers = PacketType::Auth.packet_type_bit();
 /// The will of a CONNECT has its own properties. Packet type 0 is reserved, so its bit is free.
 pub(super) const WILL: Carriers = 1;
 
 impl PacketType {
-    pub(super) const fn carrier(self) -> Carriers {
+    pub(super) const fn packet_type_bit(self) -> Carriers {
         1 << self as u8
     }
 
@@ -116,7 +116,7 @@ impl FixedHeader {
             minimal: width == variable_byte_integer_len(len as usize),
         };
         if packet_type != PacketType::Connect {
-            header.check_minimal(version)?;
+            header.check_shortest_length_form(version)?;
         }
         Ok((header, PacketReader::new(body)))
     }
@@ -124,7 +124,7 @@ impl FixedHeader {
     /// Returns an error if 5.0 forbids how the remaining length is written. It requires the shortest form
     /// [MQTT-1.5.5-1]. The older versions do not, so old clients may pad it.
     #[inline]
-    pub(super) fn check_minimal(&self, version: ProtocolVersion) -> Result<(), DecodeError> {
+    pub(super) fn check_shortest_length_form(&self, version: ProtocolVersion) -> Result<(), DecodeError> {
         if !self.minimal && version == ProtocolVersion::V500 {
             return Err(DecodeError::VariableByteIntegerNotMinimal);
         }

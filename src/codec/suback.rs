@@ -14,7 +14,7 @@ pub(super) fn decode(
     version: ProtocolVersion,
 ) -> Result<ReasonCodes<'_>, DecodeError> {
     let packet_id = body.packet_id()?;
-    let properties = property::decode(&mut body, packet_type.carrier(), version)?;
+    let properties = property::decode(&mut body, packet_type.packet_type_bit(), version)?;
     if has_no_codes(packet_type, version) {
         return body.finish(ReasonCodes { packet_id, reasons: Vec::new(), properties });
     }
@@ -22,7 +22,7 @@ pub(super) fn decode(
         return Err(DecodeError::NoReasonCodes);
     }
     let read = |&value: &u8| match version {
-        ProtocolVersion::V500 => reason_code::decode(value, packet_type.carrier()),
+        ProtocolVersion::V500 => reason_code::decode(value, packet_type.packet_type_bit()),
         _ => reason_code::decode_suback_return_code(value),
     };
     let reasons = body.rest().iter().map(read).collect::<Result<Vec<ReasonCode>, _>>()?;
@@ -38,7 +38,7 @@ pub(super) fn encode(
 ) -> Result<(), EncodeError> {
     frame(packet_type, out, |out| {
         put_u16(answer.packet_id.get(), out);
-        property::encode(&answer.properties, packet_type.carrier(), version, omit, out)?;
+        property::encode(&answer.properties, packet_type.packet_type_bit(), version, omit, out)?;
         if has_no_codes(packet_type, version) {
             return Ok(());
         }
@@ -47,7 +47,7 @@ pub(super) fn encode(
         }
         for &reason in &answer.reasons {
             out.push(match version {
-                ProtocolVersion::V500 => reason_code::encode(reason, packet_type.carrier())?,
+                ProtocolVersion::V500 => reason_code::encode(reason, packet_type.packet_type_bit())?,
                 _ => reason_code::encode_suback_return_code(reason)?,
             });
         }

@@ -38,7 +38,7 @@ const SETTINGS_THAT_SHOULD_AGREE: [&str; 9] = [
 
 impl Config {
     /// Returns these values by the names of their settings. Files and addresses, which may be secret, are shown as checksums.
-    pub(crate) fn agreed_values(&self) -> BTreeMap<String, String> {
+    pub(crate) fn values_that_should_agree(&self) -> BTreeMap<String, String> {
         let should_agree = |setting: &&Setting| match setting.section {
             Section::Access | Section::Limits | Section::Broker => {
                 !MACHINE_SPECIFIC_SETTINGS.contains(&setting.name)
@@ -46,7 +46,7 @@ impl Config {
             _ => SETTINGS_THAT_SHOULD_AGREE.contains(&setting.name),
         };
         let settings =
-            SETTINGS.iter().filter(should_agree).map(|it| (it.name.to_owned(), self.agreed_value(it)));
+            SETTINGS.iter().filter(should_agree).map(|it| (it.name.to_owned(), self.value_to_compare(it)));
         let lists = [
             (
                 "[[rule]]",
@@ -74,7 +74,7 @@ impl Config {
         settings.chain(lists.map(|(name, value)| (name.to_owned(), value))).chain(listeners).collect_map()
     }
 
-    fn agreed_value(&self, setting: &Setting) -> String {
+    fn value_to_compare(&self, setting: &Setting) -> String {
         let shown = Some(setting.show(self)).filter(|shown| !shown.is_empty());
         match setting.name {
             "acl_file" => checksum(self.acl_file.as_deref().map(Acl::digest)),

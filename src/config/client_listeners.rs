@@ -66,7 +66,7 @@ impl Config {
             table: None,
         };
         let mut tables: Vec<ClientListener> = self.listener.iter().zip(1..).map(of_table).collect();
-        let first = match tables.iter().position(|table| self.is_replaced_by(table)) {
+        let first = match tables.iter().position(|table| self.is_default_listener_replaced_by(table)) {
             Some(at) => tables.remove(at),
             None => of_setting(ListenerProtocol::Mqtt, self.mqtt),
         };
@@ -82,7 +82,7 @@ impl Config {
 
     /// Returns whether a table takes the place of the listener that is there by default: it has its name or needs its
     /// port.
-    fn is_replaced_by(&self, table: &ClientListener) -> bool {
+    fn is_default_listener_replaced_by(&self, table: &ClientListener) -> bool {
         self.mqtt == Config::default().mqtt
             && table.protocol == ListenerProtocol::Mqtt
             && (table.name == "mqtt" || have_same_port(table.address, self.mqtt))
@@ -105,7 +105,7 @@ impl Config {
                 found.extend(listener.mistakes());
                 continue;
             };
-            let mut mistakes = self.mistakes_in_table(&self.listener[number - 1]);
+            let mut mistakes = self.ineffective_listener_settings(&self.listener[number - 1]);
             mistakes.extend(listeners[..at].iter().filter_map(|other| listener.conflict_with(other)));
             let mistakes = mistakes.into_iter().map(ConfigError::Listener).chain(listener.mistakes());
             found.extend(mistakes.map(|error| ConfigError::Table { number, error: Box::new(error) }));
@@ -114,7 +114,7 @@ impl Config {
     }
 
     /// Returns the settings of a table that have no effect.
-    fn mistakes_in_table(&self, table: &ListenerConfig) -> Vec<String> {
+    fn ineffective_listener_settings(&self, table: &ListenerConfig) -> Vec<String> {
         let mut found = Vec::new();
         if RESERVED_LISTENER_NAMES.contains(&table.name) {
             found.push(format!(
@@ -129,14 +129,14 @@ impl Config {
             );
         }
         for key in ["tls_certificate_file", "tls_key_file", "tls_client_ca_file", "tls_client_certificates"] {
-            if table.has_own(key) && !table.protocol.has_tls() {
+            if table.overrides_setting(key) && !table.protocol.has_tls() {
                 let secure = if table.protocol == ListenerProtocol::Ws { "wss" } else { "mqtts" };
                 found.push(format!(
                     "{key} has no effect without TLS: write protocol = \"{secure}\", or remove it"
                 ));
             }
         }
-        if table.has_own("authenticators") {
+        if table.overrides_setting("authenticators") {
             let settings = self.authenticator_settings();
             for authenticator in table.within(self).authenticators {
                 let mut of_it = settings.iter().filter(|(_, _, by)| by.contains(&authenticator));

@@ -53,7 +53,7 @@ impl CommonConfig {
             let set = match setting.name {
                 "acl_file" if value.is_empty() => continue,
                 "acl_file" => Err(ACL_FILE_NOT_INCLUDED_HINT.to_owned()),
-                _ if setting.is_common() => setting.set(&mut common.values, &value),
+                _ if setting.is_settable_cluster_wide() => setting.set(&mut common.values, &value),
                 _ => Err("it is set on each node, and not for the cluster: leave it out".to_owned()),
             };
             match set {
@@ -93,7 +93,7 @@ impl CommonConfig {
 
     /// Returns the reasons for which a node refuses a new text, although it runs a stored one with a warning.
     pub fn objections(&self, own: &Config) -> Vec<String> {
-        [self.values.futile_rules(own), self.literal_secrets()].concat()
+        [self.values.never_matching_rule_warnings(own), self.literal_secrets()].concat()
     }
 
     /// Returns a sentence for each secret that the text has written out.
@@ -169,7 +169,7 @@ impl CommonConfig {
 
 impl Setting {
     /// Returns whether it can be set for all nodes at once.
-    fn is_common(&self) -> bool {
+    fn is_settable_cluster_wide(&self) -> bool {
         let is_of_one_node = ["drain_rate", "drain_grace", "server_reference"].contains(&self.name);
         let is_limit =
             matches!(self.section, Section::Limits | Section::Broker) && self.counts() != Counts::Restart;

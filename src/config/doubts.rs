@@ -11,11 +11,11 @@ const NAMES_PER_WARNING_MAX: usize = 5;
 impl Config {
     /// Returns a sentence for each probable mistake. The node starts all the same.
     pub fn doubts(&self) -> Vec<String> {
-        self.doubts_beside(&HashSet::new())
+        self.warnings_with_added_users(&HashSet::new())
     }
 
     /// Like [`Config::doubts`], for a node that also has these users from `rumormq users add`.
-    pub(crate) fn doubts_beside(&self, added: &HashSet<String>) -> Vec<String> {
+    pub(crate) fn warnings_with_added_users(&self, added: &HashSet<String>) -> Vec<String> {
         let cookies =
             self.cookies.iter().filter_map(|cookie| Some(format!("the cookie {}", cookie.doubt()?)));
         let insecure = self.bridge_options.iter().filter(|(_, it)| it.tls_check == ServerCheck::AnyName).map(|(name, _)| {
@@ -26,14 +26,14 @@ impl Config {
         });
         cookies
             .chain(insecure)
-            .chain(self.doubt_about_groups())
-            .chain(self.doubts_about_users(added))
-            .chain(self.doubts_about_tenants())
+            .chain(self.role_separator_warning())
+            .chain(self.user_warnings(added))
+            .chain(self.tenant_warnings())
             .collect()
     }
 
     /// Returns a sentence for each way in which a reload with `new` leaves a node more open than may be expected.
-    pub(crate) fn doubts_about_reload(&self, new: &Config) -> Vec<String> {
+    pub(crate) fn reload_security_warnings(&self, new: &Config) -> Vec<String> {
         let checks = |it: &Config| {
             let authenticates = it.password_file.is_some()
                 || it.accepts_tokens()
@@ -63,14 +63,14 @@ impl Config {
 
     /// Returns a sentence for each rule, and each sink's `topics`, that can never give a row on `node`. They fail `check`
     /// and `apply`. A node runs with them, and warns.
-    pub(crate) fn futile_rules(&self, node: &Config) -> Vec<String> {
+    pub(crate) fn never_matching_rule_warnings(&self, node: &Config) -> Vec<String> {
         // A renaming may lead to any topic.
         let delays = node.extras.max_delayed_messages > 0 && node.extras.rewrite.is_empty();
         let of_rules = self.rule.iter().filter_map(|rule| {
             Some(format!("rule {}: {}", rule.name, rule.statement.futility(&rule.sql, delays)?))
         });
         let of_sinks = self.sink.iter().filter_map(|sink| {
-            let rule = sink.own_rule()?;
+            let rule = sink.implicit_topics_rule()?;
             let causes: Vec<_> = rule
                 .statement
                 .filters
@@ -79,12 +79,12 @@ impl Config {
                 .collect::<Option<_>>()?;
             Some(format!("sink {}: its topics give no row, because {}", sink.name, causes.first()?))
         });
-        of_rules.chain(of_sinks).chain(self.padded_filters()).collect()
+        of_rules.chain(of_sinks).chain(self.padded_filter_warnings()).collect()
     }
 
     /// Returns a sentence for each filter of a table that begins or ends with a blank.
-    fn padded_filters(&self) -> Vec<String> {
-        let of_sinks = Vec::from_iter(self.sink.iter().filter_map(|it| it.own_rule()));
+    fn padded_filter_warnings(&self) -> Vec<String> {
+        let of_sinks = Vec::from_iter(self.sink.iter().filter_map(|it| it.implicit_topics_rule()));
         let rules = self
             .rule
             .iter()
@@ -96,7 +96,7 @@ impl Config {
         padded.map(|(table, name, filter)| format!("{table} {name}: the filter {:?} begins or ends with a blank, which only topics with that blank match: remove it, or write + for that level", filter.as_str())).collect()
     }
 
-    fn doubt_about_groups(&self) -> Option<String> {
+    fn role_separator_warning(&self) -> Option<String> {
         self.http_role_header.as_ref()?;
         let Some(separator) = self.http_role_separator else {
             return Some("both , and | separate the groups in http_role_header, so a group called sales|ops counts as ops: set http_role_separator to the one that the proxy uses".to_owned());
@@ -107,7 +107,7 @@ impl Config {
         ))
     }
 
-    fn doubts_about_tenants(&self) -> impl Iterator<Item = String> {
+    fn tenant_warnings(&self) -> impl Iterator<Item = String> {
         let tenants = self.listener.iter().filter(|listener| listener.separate_client_ids);
         tenants.filter(|listener| listener.within(self).acl_file.is_none()).map(|listener| {
             format!(
@@ -117,10 +117,10 @@ impl Config {
         })
     }
 
-    fn doubts_about_users(&self, added: &HashSet<String>) -> Vec<String> {
+    fn user_warnings(&self, added: &HashSet<String>) -> Vec<String> {
         let mut doubts = Vec::new();
         if added.is_empty()
-            && !self.stores_membership()
+            && !self.stores_name_and_cookie()
             && self.password_file.as_ref().is_some_and(|passwords| passwords.is_empty())
         {
             doubts.push(

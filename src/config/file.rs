@@ -47,11 +47,11 @@ impl ConfigFile {
     pub(super) fn parse(path: &Path, content: &str, config: &mut Config) -> ConfigFile {
         let line_ends = content.match_indices('\n').map(|(end, _)| end).collect();
         let parser = ConfigParser { path, content, line_ends, file: ConfigFile::default(), config };
-        parser.parse().unless_of_other_broker(path, content)
+        parser.parse().detect_other_broker_format(path, content)
     }
 
     /// Replaces all errors by a single one if the file is a configuration of another broker.
-    fn unless_of_other_broker(self, path: &Path, content: &str) -> ConfigFile {
+    fn detect_other_broker_format(self, path: &Path, content: &str) -> ConfigFile {
         let other = if self.errors.is_empty() { None } else { find_other_broker_line(content) };
         let Some((index, broker)) = other else { return self };
         let place = Place { path: path.to_owned(), line: index + 1, column: 1 };
@@ -98,9 +98,9 @@ impl ConfigParser<'_> {
             return self.file;
         }
         let mut entries: Vec<(TomlKey<'_>, TomlElement<'_>)> = table.into_inner().into_iter().collect();
-        entries.thin_sort_by_key(|(key, _)| key.span().start);
+        entries.small_code_sort_by_key(|(key, _)| key.span().start);
         for (key, value) in entries {
-            if self.gives_up() {
+            if self.has_too_many_errors() {
                 break;
             }
             self.read_entry(&key, value);
@@ -108,7 +108,7 @@ impl ConfigParser<'_> {
         self.file
     }
 
-    fn gives_up(&self) -> bool {
+    fn has_too_many_errors(&self) -> bool {
         self.file.errors.len() >= WRONG_CONFIG_KEYS_MAX
     }
 
@@ -119,7 +119,7 @@ impl ConfigParser<'_> {
         match (value.get_ref().as_table(), Section::named(name)) {
             (Some(table), Some(section)) => {
                 for (key, value) in entries_in_file_order(table) {
-                    if self.gives_up() {
+                    if self.has_too_many_errors() {
                         break;
                     }
                     self.read_setting(section, key, value);
@@ -137,7 +137,7 @@ impl ConfigParser<'_> {
         };
         let DeValue::Array(tables) = value.into_inner() else { return };
         for (number, table) in (1..).zip(tables) {
-            if self.gives_up() {
+            if self.has_too_many_errors() {
                 break;
             }
             let unknown = self.unknown_keys(list, &table);
@@ -228,7 +228,7 @@ impl ConfigParser<'_> {
 /// Returns the entries in the order of the file. A table is sorted by its keys.
 fn entries_in_file_order<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(&'a TomlKey<'i>, &'a TomlElement<'i>)> {
     let mut entries: Vec<_> = table.iter().collect();
-    entries.thin_sort_by_key(|(key, _)| key.span().start);
+    entries.small_code_sort_by_key(|(key, _)| key.span().start);
     entries
 }
 

@@ -163,12 +163,12 @@ impl ListenerConfig {
     }
 
     /// Returns whether the listener has its own value of this setting.
-    pub(super) fn has_own(&self, setting: &str) -> bool {
+    pub(super) fn overrides_setting(&self, setting: &str) -> bool {
         self.own.contains_key(setting)
     }
 
     /// Returns the text of a setting that the listener has in place of the node's.
-    pub(crate) fn own_text(&self, setting: &str) -> Option<&str> {
+    pub(crate) fn override_text(&self, setting: &str) -> Option<&str> {
         self.own.get(setting).map(String::as_str)
     }
 
@@ -180,8 +180,8 @@ impl ListenerConfig {
     /// Returns the settings that the two listeners do not have in common.
     pub(super) fn differing(&self, other: &ListenerConfig) -> Vec<&'static Setting> {
         let differs = |setting: &&Setting| {
-            self.has_own(setting.name) != other.has_own(setting.name)
-                || self.has_own(setting.name) && !setting.is_same(&self.values, &other.values)
+            self.overrides_setting(setting.name) != other.overrides_setting(setting.name)
+                || self.overrides_setting(setting.name) && !setting.is_same(&self.values, &other.values)
         };
         SETTINGS.iter().filter(differs).collect()
     }
@@ -189,10 +189,10 @@ impl ListenerConfig {
     /// Returns the node's configuration with the values of this listener.
     pub(super) fn within(&self, node: &Config) -> Config {
         let mut config = node.clone();
-        for setting in SETTINGS.iter().filter(|setting| self.has_own(setting.name)) {
+        for setting in SETTINGS.iter().filter(|setting| self.overrides_setting(setting.name)) {
             setting.copy(&self.values, &mut config);
         }
-        if self.has_own("authenticators") {
+        if self.overrides_setting("authenticators") {
             // Authenticators that are left out do not exist for the clients of this listener.
             let asks = |one: Authenticator| config.authenticators.contains(&one);
             let asks_for_passwords = asks(Authenticator::Password) || asks(Authenticator::Scram);

@@ -8,12 +8,12 @@ use crate::store::StoredMembership;
 
 impl Config {
     /// Returns whether the node keeps its name in its data directory, and its cookie unless the operator gives one.
-    pub(crate) fn stores_membership(&self) -> bool {
+    pub(crate) fn stores_name_and_cookie(&self) -> bool {
         self.new_cluster || self.invite_file.is_some() || self.has_membership
     }
 
     /// Takes the stored names, unless the operator has given others.
-    pub(crate) fn take_names(&mut self, stored: &StoredMembership) {
+    pub(crate) fn adopt_stored_names(&mut self, stored: &StoredMembership) {
         self.has_generated_name |= self.node.is_none();
         self.node.get_or_insert_with(|| stored.node.clone());
         if self.cluster_name == Config::default().cluster_name {
@@ -22,9 +22,12 @@ impl Config {
     }
 
     /// Changes the defaults, if this is such a node. It reads the data directory.
-    pub(super) fn take_membership(&mut self, is_given: impl Fn(&str) -> bool) -> Result<(), ConfigError> {
+    pub(super) fn apply_stored_membership(
+        &mut self,
+        is_given: impl Fn(&str) -> bool,
+    ) -> Result<(), ConfigError> {
         let Some(dir) = &self.data_dir else { return Ok(()) };
-        if !self.stores_membership() && StoredMembership::is_unfinished(dir) {
+        if !self.stores_name_and_cookie() && StoredMembership::is_join_unfinished(dir) {
             let reason = "the node has not finished joining its cluster: give --invite-file again, or empty the directory";
             return Err(invalid_field_error("data_dir", reason.to_owned()));
         }
@@ -32,9 +35,9 @@ impl Config {
             StoredMembership::peek(dir).map_err(|it| invalid_field_error("data_dir", it.to_string()))?
         {
             self.has_membership = true;
-            self.take_names(&stored);
+            self.adopt_stored_names(&stored);
         }
-        if !self.stores_membership() {
+        if !self.stores_name_and_cookie() {
             return Ok(());
         }
         (self.has_generated_name, self.finds_members) = (!is_given("node"), true);

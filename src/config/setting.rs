@@ -94,7 +94,9 @@ impl Setting {
         match &self.field {
             SettingField::Text(field) => field(config).read(text),
             SettingField::Number(field, unit, range) => {
-                let value = unit.parse(text).ok_or_else(|| format!("{text:?} is not {}", unit.hint()))?;
+                let value = unit
+                    .parse(text)
+                    .ok_or_else(|| format!("{text:?} is not {}", unit.expected_format_hint()))?;
                 in_range(value, *unit, range)?;
                 field(config).set(value);
                 Ok(())

@@ -47,7 +47,7 @@ impl Resolution {
     }
 
     /// Adds the source of the wrong value to an error.
-    fn blame(&self, error: ConfigError) -> ConfigError {
+    fn add_value_source(&self, error: ConfigError) -> ConfigError {
         if let ConfigError::Table { number, .. } = error {
             let tables = self.lists.iter().filter(|(name, _)| *name == "listener");
             return match tables.map(|(_, place)| place.clone()).nth(number - 1) {
@@ -110,12 +110,12 @@ impl Sources<'_> {
                 }
             }
         }
-        if let Err(error) = self.take_cookie(&mut config) {
+        if let Err(error) = self.load_cookie_into(&mut config) {
             unreadable.insert("cookie_file");
             errors.push(error);
         }
         config.secret_files.extend(config.invite_file.clone());
-        let of_membership = config.take_membership(|name| given.contains_key(name)).err();
+        let of_membership = config.apply_stored_membership(|name| given.contains_key(name)).err();
         let ConfigFile { lists, incomplete, errors: of_file, .. } = file;
         unreadable.extend(incomplete);
         // If the file could not be read, it may have the settings that would make the others valid.
@@ -128,7 +128,7 @@ impl Sources<'_> {
             let mistakes = of_membership.map_or_else(|| resolution.config.mistakes(), |it| vec![it]);
             let follows = |error: &ConfigError| error.settings().iter().any(|name| unreadable.contains(name));
             let blamed = mistakes.into_iter().filter(|error| !follows(error));
-            let blamed: Vec<ConfigError> = blamed.map(|error| resolution.blame(error)).collect();
+            let blamed: Vec<ConfigError> = blamed.map(|error| resolution.add_value_source(error)).collect();
             resolution.errors.extend(blamed);
         }
         resolution
@@ -151,7 +151,7 @@ impl Sources<'_> {
         strays.filter_map(|name| meant(&name).map(str::to_owned).map(|meant| (name, meant))).collect()
     }
 
-    fn take_cookie(&self, config: &mut Config) -> Result<(), ConfigError> {
+    fn load_cookie_into(&self, config: &mut Config) -> Result<(), ConfigError> {
         let Some(cookie) = (self.environment)(Sources::COOKIE_VARIABLE) else { return Ok(()) };
         let plain = unquoted(&cookie);
         if plain.is_empty() {

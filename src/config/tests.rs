@@ -839,8 +839,8 @@ fn a_node_that_is_more_open_than_it_seems_is_doubted() {
     let acl_file = Some(Arc::new(Acl::parse("pattern readwrite #").unwrap()));
     let closed = Config { acl_file, certificate_as_username: true, ..open };
     assert_eq!(closed.doubts(), [""; 0]);
-    assert_eq!(closed.doubts_about_reload(&closed), [""; 0]);
-    let doubts = closed.doubts_about_reload(&Config::default()).join("\n");
+    assert_eq!(closed.reload_security_warnings(&closed), [""; 0]);
+    let doubts = closed.reload_security_warnings(&Config::default()).join("\n");
     for words in ["no authenticator any more", "no acl_file any more", "tenants stays open with its former"] {
         assert!(doubts.contains(words), "{doubts}");
     }

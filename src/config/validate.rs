@@ -57,7 +57,7 @@ impl Config {
             let reason = "no client can show a certificate: this needs --mqtts or --wss, and --tls-client-ca-file FILE";
             found.push(invalid_field_error("certificate_as_username", reason.to_owned()));
         }
-        found.extend(self.idle_authenticators());
+        found.extend(self.unused_authenticator_errors());
         for (name, is_set) in [
             ("jwt_issuer", self.jwt_issuer.is_some()),
             ("jwt_audience", self.jwt_audience.is_some()),
@@ -91,7 +91,7 @@ impl Config {
         }
         found.extend(self.cluster_tls_files().err());
         found.extend(self.mistake_in_membership());
-        if !self.cluster.ip().is_loopback() && self.cookies.is_empty() && !self.stores_membership() {
+        if !self.cluster.ip().is_loopback() && self.cookies.is_empty() && !self.stores_name_and_cookie() {
             found.push(ConfigError::OpenCluster(self.cluster));
         }
         for (index, bridge) in self.bridge.iter().enumerate() {
@@ -137,7 +137,7 @@ impl Config {
             ));
         }
         found.extend(
-            super::GrantConfig::check_all(&self.grant)
+            super::GrantConfig::check_edge_isolation(&self.grant)
                 .err()
                 .map(|reason| invalid_field_error("grant", reason)),
         );
@@ -147,7 +147,7 @@ impl Config {
                 "an edge keeps its secret on disk: give --data-dir DIR".to_owned(),
             ));
         }
-        if self.has_generated_name || self.stores_membership() && self.node.is_none() {
+        if self.has_generated_name || self.stores_name_and_cookie() && self.node.is_none() {
             return found;
         }
         let name = match self.node_name() {
@@ -206,7 +206,7 @@ impl Config {
 
     /// Returns an error for each setting of an authenticator that is never asked. If these were accepted, clients that
     /// the operator means to refuse could be let in.
-    fn idle_authenticators(&self) -> impl Iterator<Item = ConfigError> {
+    fn unused_authenticator_errors(&self) -> impl Iterator<Item = ConfigError> {
         let of_tables = self.listener.iter().flat_map(|table| table.within(self).authenticators);
         let asked: Vec<Authenticator> = self.authenticators.iter().copied().chain(of_tables).collect();
         let settings = self.authenticator_settings().into_iter();

@@ -108,7 +108,10 @@ pub struct KeeperNames {
 
 impl RecoveryAnswer {
     /// Adds the keepers that one of the asker's earlier incarnations has named in gossip.
-    pub fn add_start(&mut self, KeeperNames { present, of_wills, former, awaited }: KeeperNames) {
+    pub fn add_incarnation_keepers(
+        &mut self,
+        KeeperNames { present, of_wills, former, awaited }: KeeperNames,
+    ) {
         self.has_awaited |= !awaited.is_empty();
         let names = awaited.into_iter().chain(present.or(of_wills).or(former));
         self.keepers.get_or_insert_default().extend(names.filter_map(|name| NodeName::parse(&name).ok()));
@@ -149,7 +152,8 @@ impl RoundAnswers<RecoveryAnswer> {
     pub fn confirmed_needs(&self, needing: &BTreeSet<NodeName>) -> Option<BTreeSet<u64>> {
         let lags =
             self.others.values().any(|it| !it.holdings.needs.is_empty() && it.reaches < self.asked.len());
-        (self.are_complete() && self.are_from(needing) && !self.is_busy() && !lags).then(|| self.needs())
+        (self.are_complete() && self.include_all_of(needing) && !self.is_busy() && !lags)
+            .then(|| self.needs())
     }
 }
 

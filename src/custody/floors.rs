@@ -109,7 +109,7 @@ impl StreamRetentionPins {
 
     /// Removes and returns the routes kept for a moved session. Returns `None` while it has pins (marks of unread
     /// messages).
-    pub fn take_routes(&mut self, client: &str) -> Option<Vec<TopicFilter>> {
+    pub fn take_routes_if_unpinned(&mut self, client: &str) -> Option<Vec<TopicFilter>> {
         if self.has(client) { None } else { self.routes.remove(client) }
     }
 
@@ -119,7 +119,7 @@ impl StreamRetentionPins {
         let moves =
             self.pins.iter().flat_map(|(client, pins)| pins.keys().map(move |(_, claim)| (client, *claim)));
         let moves: BTreeSet<_> =
-            moves.filter(|(_, claim)| !SessionCatchUpRange::is_passed_over(*claim)).collect_set();
+            moves.filter(|(_, claim)| !SessionCatchUpRange::is_skipped_marker(*claim)).collect_set();
         let moves: Vec<_> = moves.into_iter().map(|(client, claim)| (client.clone(), claim)).collect();
         moves
             .into_iter()

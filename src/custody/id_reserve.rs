@@ -42,7 +42,7 @@ pub enum PacketIdSupply {
 impl ReservedPacketIds {
     /// Notes that the session is being saved in `batch`, which reserves the packet identifiers from `first` on. `safe`
     /// is the last batch that is safely saved.
-    pub fn handle_collected(&mut self, batch: u64, first: PacketId, safe: u64) {
+    pub fn handle_save_started(&mut self, batch: u64, first: PacketId, safe: u64) {
         assert!(batch > safe, "a batch is safe before it is collected");
         self.renew(safe);
         // Keep a pending reservation. If each batch replaced it, a busy session would never see one become safely
@@ -99,13 +99,13 @@ mod tests {
     fn identifiers_count_as_reserved_only_when_their_batch_is_safe() {
         let mut reserve = ReservedPacketIds::default();
         assert_eq!(reserve.poll(id(2), || 0), PacketIdSupply::Exhausted);
-        reserve.handle_collected(1, id(2), 0);
+        reserve.handle_save_started(1, id(2), 0);
         assert_eq!(reserve.poll(id(3), || 0), PacketIdSupply::Exhausted);
         assert_eq!(reserve.poll(id(3), || 1), PacketIdSupply::Enough);
         assert_eq!(reserve.poll(id(2 + SAVE_AFTER_PACKET_IDS_USED), || 1), PacketIdSupply::Low);
         assert_eq!(reserve.poll(id(3 + SAVE_AFTER_PACKET_IDS_USED), || 1), PacketIdSupply::Enough);
-        reserve.handle_collected(2, id(5000), 1);
-        reserve.handle_collected(3, id(9000), 1);
+        reserve.handle_save_started(2, id(5000), 1);
+        reserve.handle_save_started(3, id(9000), 1);
         assert_eq!(reserve.poll(id(2 + PACKET_IDS_RESERVED_PER_SAVE), || 1), PacketIdSupply::Enough);
         assert_eq!(reserve.poll(id(3 + PACKET_IDS_RESERVED_PER_SAVE), || 1), PacketIdSupply::Exhausted);
         assert_eq!(reserve.poll(id(3 + PACKET_IDS_RESERVED_PER_SAVE), || 2), PacketIdSupply::Low);
@@ -114,7 +114,7 @@ mod tests {
     #[test]
     fn a_reserve_continues_after_the_highest_identifier() {
         let mut reserve = ReservedPacketIds::default();
-        reserve.handle_collected(1, id(u16::MAX), 0);
+        reserve.handle_save_started(1, id(u16::MAX), 0);
         assert_eq!(reserve.poll(id(1), || 1), PacketIdSupply::Enough);
         assert_eq!(reserve.poll(id(PACKET_IDS_RESERVED_PER_SAVE), || 1), PacketIdSupply::Low);
         assert_eq!(reserve.poll(id(PACKET_IDS_RESERVED_PER_SAVE + 1), || 1), PacketIdSupply::Exhausted);

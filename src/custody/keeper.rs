@@ -81,14 +81,14 @@ pub enum KeeperStep {
     /// them.
     SkipUnchanged(u64),
     /// Finds which data on the restarted node's disk the replica supersedes. Pass the result to
-    /// [`Keeper::handle_compared`].
+    /// [`Keeper::handle_disk_compared`].
     Compare(RestartedNodeDiskFacts),
     /// Tells this incarnation what the keeper has taken over, and which data on its disk is superseded by that.
     Tell(IncarnationId, SupersededDiskData),
     /// Starts to deliver, from the replica, the messages that the replicated node had for other nodes.
     InheritStreams,
     /// Publishes the replica's wills with at most this delay. Pass the shortest remaining delay to
-    /// [`Keeper::handle_wills`].
+    /// [`Keeper::handle_next_will_delay`].
     PublishWills(Duration),
     /// Takes over the next sessions from the replica, or its remaining state if no session is left.
     TakeOver,
@@ -152,10 +152,12 @@ impl Keeper {
             KeeperDuty::Answers | KeeperDuty::Waits => {
                 let watch = self.watches.entry(replica.id).or_default();
                 watch.note_presence(seen, now);
-                watch.talk(replica, seen, &mut steps, now);
-                watch.stand_in(replica, seen, &mut steps, now);
+                watch.push_replica_notices(replica, seen, &mut steps, now);
+                watch.push_failover_steps(replica, seen, &mut steps, now);
                 steps.extend(
-                    watch.is_done(replica, seen, self.forget_after, now).then_some(KeeperStep::Forget),
+                    watch
+                        .is_replica_obsolete(replica, seen, self.forget_after, now)
+                        .then_some(KeeperStep::Forget),
                 );
             }
         }
@@ -178,7 +180,7 @@ impl Keeper {
         if self.watches.entry(replica.id).or_default().outdates.is_some_and(|(judged, _)| judged >= start) {
             return Vec::new();
         }
-        let on_disk = disk.batch_of(&replica.head.of);
+        let on_disk = disk.last_batch_of(&replica.head.of);
         let is_covered = if replica.batch.is_some() { on_disk >= replica.batch } else { disk.is_restored };
         let trim = if is_covered { Some(KeeperStep::Retire) } else { on_disk.map(KeeperStep::SkipUnchanged) };
         let comparison =
@@ -188,7 +190,7 @@ impl Keeper {
 
     /// Notes which data on a restarted node's disk the replica supersedes: the result of [`KeeperStep::Compare`]. If
     /// the disk lacks changes that the replica has, the takeover becomes due.
-    pub fn handle_compared(
+    pub fn handle_disk_compared(
         &mut self,
         replica: ReplicaId,
         with: &RestartedNodeDiskFacts,
@@ -200,7 +202,7 @@ impl Keeper {
     }
 
     /// Notes the shortest delay of the wills that are left in a replica after [`KeeperStep::PublishWills`].
-    pub fn handle_wills(&mut self, replica: ReplicaId, next_delay: Duration) {
+    pub fn handle_next_will_delay(&mut self, replica: ReplicaId, next_delay: Duration) {
         self.watches.entry(replica).or_default().next_will = next_delay;
     }
 
@@ -209,7 +211,7 @@ impl Keeper {
     ///
     /// `passes_on` means that this node is stopping, and leaves its replicas to its own keeper. It may have no keeper,
     /// so only the restarted replicated node is spared the wait: that node still has to find a keeper.
-    pub fn handle_given_up(
+    pub fn handle_takeover_request(
         &mut self,
         replica: &ReplicaSummary,
         asker: &IncarnationId,
@@ -229,7 +231,7 @@ impl Keeper {
 
     /// Stops watching replicas that are no longer among `replicas`. Returns the incarnations that have finished recovery,
     /// and whose predecessors' routes no replica needs any more.
-    pub fn handle_replicas(&mut self, replicas: &[ReplicaSummary]) -> Vec<IncarnationId> {
+    pub fn handle_current_replicas(&mut self, replicas: &[ReplicaSummary]) -> Vec<IncarnationId> {
         self.watches.retain(|id, _| replicas.iter().any(|replica| replica.id == *id));
         self.settled_early.extract_if(.., |start| !need_predecessor_routes(replicas, start)).collect()
     }
@@ -251,7 +253,7 @@ impl WatchedReplica {
     }
 
     /// Adds the steps that send messages about a replica to the running incarnation of the replicated node.
-    fn talk(
+    fn push_replica_notices(
         &mut self,
         replica: &ReplicaSummary,
         seen: &KeeperObservation,
@@ -282,7 +284,7 @@ impl WatchedReplica {
 
     /// Adds the steps that are due on behalf of an unreachable node: delivering its messages, publishing its wills, and
     /// taking over its sessions.
-    fn stand_in(
+    fn push_failover_steps(
         &mut self,
         replica: &ReplicaSummary,
         seen: &KeeperObservation,
@@ -308,7 +310,7 @@ impl WatchedReplica {
         }
     }
 
-    fn is_done(
+    fn is_replica_obsolete(
         &self,
         replica: &ReplicaSummary,
         seen: &KeeperObservation,

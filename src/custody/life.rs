@@ -44,7 +44,7 @@ pub struct NodeLifecycle {
     admission: StartupWait,
     /// The rounds of questions to peers about earlier incarnations. `None` until this node has reached another node.
     rounds: Option<RecoveryRounds>,
-    /// `Some` during a round of questions to peers. The flag is the value of `is_outdated` when the round began.
+    /// `Some` during a round of questions to peers. The flag is the value of `have_rights_changed` when the round began.
     round: Option<bool>,
     /// Whether no session needs the messages any more that origins kept for this node's earlier incarnations.
     is_released: bool,
@@ -81,7 +81,7 @@ enum StartupWait {
     Replicas(ProgressDeadline<(NodeName, usize)>),
     /// The node waits for the other members' gossip, at most until this deadline.
     Announcements(Instant),
-    /// The wait is over. `was_emptied` says that the node's disk was empty, but a keeper had an earlier incarnation.
+    /// The wait is over. `has_lost_disk_state` says that the node's disk was empty, but a keeper had an earlier incarnation.
     Over { was_emptied: bool },
 }
 
@@ -185,7 +185,11 @@ impl NodeLifecycle {
 
     /// Handles how much replication work is `left` in the site while this node starts. If the work has stalled, the
     /// node stops waiting for it, and a warning step is returned.
-    pub fn handle_work(&mut self, left: Vec<((NodeName, usize), u64)>, now: Instant) -> Vec<LifecycleStep> {
+    pub fn handle_replication_work_left(
+        &mut self,
+        left: Vec<((NodeName, usize), u64)>,
+        now: Instant,
+    ) -> Vec<LifecycleStep> {
         if let StartupWait::Replicas(patience) = &mut self.admission
             && !patience.lasts(left, now)
         {
@@ -252,7 +256,7 @@ impl NodeLifecycle {
     }
 
     /// Begins a round of questions to peers about earlier incarnations, if one is needed. Returns whether it has begun.
-    pub fn poll_round(&mut self) -> bool {
+    pub fn poll_recovery_round(&mut self) -> bool {
         // A keeper offers all its sessions before it says that they supersede the disk. So only a round that begins
         // after that message may end the sessions from the disk.
         self.round = (self.rounds.is_some() && (!self.is_released || self.awaits_replicas()))
@@ -273,7 +277,7 @@ impl NodeLifecycle {
         let Some((rounds, was_outdated)) = self.rounds.as_mut().zip(self.round.take()) else {
             return Vec::new();
         };
-        rounds.handle_age(self.times.forget_after, now);
+        rounds.handle_keeper_wait_expiry(self.times.forget_after, now);
         let keepers = answers.all().filter_map(|it| it.keepers.clone()).reduce(|all, more| &all | &more);
         rounds.handle_answers(
             answers.others.iter().map(|(from, it)| (from.name.clone(), it.holdings.is_busy)).collect(),
@@ -286,7 +290,7 @@ impl NodeLifecycle {
         let unheard: BTreeSet<NodeName> = unheard.map(|(name, _)| name.clone()).collect_set();
         let mut round = round_of(answers, &outlook, !unheard.is_empty());
         round.is_quiet &= !(awaits_replicas && outlook.has_moves);
-        let (due, has_earlier_start) = (rounds.handle_round(round, now), rounds.has_earlier_start());
+        let (due, has_earlier_start) = (rounds.handle_round(round, now), rounds.has_earlier_incarnation());
         assert!(
             !due.contains(&RecoveryStep::Settle) || unheard.is_empty() && !answers.is_busy(),
             "the routes of an earlier start go while a copy of it may be untaken"
@@ -334,7 +338,7 @@ impl NodeLifecycle {
 
     /// Returns whether the node started with an empty disk although a keeper had an earlier incarnation. Returns `None`
     /// until the node serves clients.
-    pub fn was_emptied(&self) -> Option<bool> {
+    pub fn has_lost_disk_state(&self) -> Option<bool> {
         if let StartupWait::Over { was_emptied } = self.admission { Some(was_emptied) } else { None }
     }
 

@@ -9,7 +9,7 @@
 //!
 //! 1. A timeout may start a retry or a new replica. Neither a timeout nor the size of a table deletes data, or restarts
 //!    work that makes progress. The exceptions are expiry, the week for which a node is awaited, and the budgets.
-//! 2. Each removal of an acknowledged message passes [one function](crate::backlog::BlockStore::note_exit), which reports
+//! 2. Each removal of an acknowledged message passes [one function](crate::backlog::BlockStore::note_messages_removed), which reports
 //!    losses.
 //!
 //! `handle_*` takes input, and `poll_*` gives output. Each machine asserts its invariants.

@@ -34,15 +34,15 @@ impl<T> Default for UnsavedDeliveryBatches<T> {
 
 impl<T> UnsavedDeliveryBatches<T> {
     /// Adds the unacknowledged deliveries that a task made before it yielded. Returns whether the list was empty, so
-    /// that [`UnsavedDeliveryBatches::poll_due`] has a new deadline.
-    pub fn handle_turn(&mut self, turn: T, deliveries: u32, since: Instant) -> bool {
+    /// that [`UnsavedDeliveryBatches::poll_save_deadline`] has a new deadline.
+    pub fn handle_unacked_deliveries(&mut self, turn: T, deliveries: u32, since: Instant) -> bool {
         self.0.push(UnsavedDeliveryBatch { turn, deliveries, since });
         self.0.len() == 1
     }
 
     /// Removes the entries whose deliveries need no save any more (`is_settled`). Returns the deadline for saving the
     /// remaining deliveries, counted from the oldest.
-    pub fn poll_due(
+    pub fn poll_save_deadline(
         &mut self,
         keeper_round_trip: Duration,
         is_settled: impl Fn(&T) -> bool,
@@ -68,18 +68,21 @@ mod tests {
     fn the_oldest_open_turn_is_due_later_the_more_a_save_costs() {
         let (mut turns, began) = (UnsavedDeliveryBatches::default(), Instant::now());
         let after = |ms| began + Duration::from_millis(ms);
-        assert!(turns.handle_turn('a', 100, began));
-        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(3)));
-        assert!(!turns.handle_turn('b', 1000, after(1)));
-        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(13)));
+        assert!(turns.handle_unacked_deliveries('a', 100, began));
+        assert_eq!(turns.poll_save_deadline(Duration::ZERO, |_| false), Some(after(3)));
+        assert!(!turns.handle_unacked_deliveries('b', 1000, after(1)));
+        assert_eq!(turns.poll_save_deadline(Duration::ZERO, |_| false), Some(after(13)));
         assert_eq!(
-            turns.poll_due(Duration::ZERO, |turn| *turn == 'a'),
+            turns.poll_save_deadline(Duration::ZERO, |turn| *turn == 'a'),
             Some(after(13)),
             "the second began later"
         );
-        turns.handle_turn('c', u32::MAX, after(2));
-        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), Some(after(1) + ACK_WAIT_BEFORE_SAVE_MAX));
+        turns.handle_unacked_deliveries('c', u32::MAX, after(2));
+        assert_eq!(
+            turns.poll_save_deadline(Duration::ZERO, |_| false),
+            Some(after(1) + ACK_WAIT_BEFORE_SAVE_MAX)
+        );
         assert_eq!(turns.take().collect::<String>(), "bc");
-        assert_eq!(turns.poll_due(Duration::ZERO, |_| false), None);
+        assert_eq!(turns.poll_save_deadline(Duration::ZERO, |_| false), None);
     }
 }

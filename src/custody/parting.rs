@@ -62,7 +62,8 @@ impl DepartedNodeTakeover {
     ) {
         assert!(!self.is_over(), "a round follows the takeover");
         self.had_replica |= answers.is_busy();
-        self.quiet = if answers.are_from(keepers) && answers.is_quiet(reached) { self.quiet + 1 } else { 0 };
+        self.quiet =
+            if answers.include_all_of(keepers) && answers.is_quiet(reached) { self.quiet + 1 } else { 0 };
     }
 
     /// Returns whether the takeover is finished, so that the departed node's routes may be removed.

@@ -104,18 +104,18 @@ struct SkippedMessages {
 impl SessionCatchUpRange {
     /// Returns whether `claim` marks publishes that the session skipped while reading older ones, and is not a real
     /// claim.
-    pub fn is_passed_over(claim: u64) -> bool {
+    pub fn is_skipped_marker(claim: u64) -> bool {
         claim & SKIPPED_PUBLISHES_CLAIM_BIT != 0
     }
 
     /// Adds an origin that the session's former owner did not know. The session reads its stream from the beginning.
     pub fn meet(&mut self, origin: u64) {
-        if !SessionCatchUpRange::is_passed_over(self.claim) {
+        if !SessionCatchUpRange::is_skipped_marker(self.claim) {
             self.after.entry(origin).or_default();
         }
     }
 
-    fn has(&self, origin: u64, (sequence, number): (u64, u64), topic: Topic<'_>) -> bool {
+    fn covers_publish(&self, origin: u64, (sequence, number): (u64, u64), topic: Topic<'_>) -> bool {
         self.after.get(&origin).is_some_and(|it| sequence > it.sequence && number >= it.from)
             && self.filters.iter().any(|filter| filter.matches(topic))
     }
@@ -187,10 +187,10 @@ impl SessionCatchUpPositions {
     ) -> Option<u64> {
         assert!(self.is_behind(origin), "only a session that is behind passes over a publish");
         let is_own = |part: &&SessionCatchUpRange| {
-            SessionCatchUpRange::is_passed_over(part.claim) && part.former == own.node
+            SessionCatchUpRange::is_skipped_marker(part.claim) && part.former == own.node
         };
         let place = (own.sequence.max(1), number);
-        if self.parts.iter().filter(is_own).any(|part| part.has(origin, place, topic)) {
+        if self.parts.iter().filter(is_own).any(|part| part.covers_publish(origin, place, topic)) {
             return None;
         }
         let position = SessionStreamPosition { sequence: own.sequence.saturating_sub(1), from: number };
@@ -217,7 +217,8 @@ impl SessionCatchUpPositions {
         if !self.is_behind(origin) {
             return Vec::new();
         }
-        let position = SessionStreamPosition { sequence: own.sequence, from: self.had(origin) };
+        let position =
+            SessionStreamPosition { sequence: own.sequence, from: self.received_watermark(origin) };
         let mut streams = vec![CatchUpStreamSelection {
             to: own.node.to_owned(),
             position,
@@ -252,7 +253,7 @@ impl SessionCatchUpPositions {
 
     /// Returns whether the session is applying a reply with this origin's missed messages, and the reply is still
     /// valid.
-    pub fn is_reading(&self, origin: u64) -> bool {
+    pub fn is_applying_catch_up_reply(&self, origin: u64) -> bool {
         self.reading == Some(origin)
     }
 
@@ -265,17 +266,17 @@ impl SessionCatchUpPositions {
         entry: &CatchUpReplyEntry<M>,
         topic: Topic<'_>,
     ) -> bool {
-        assert!(self.is_reading(read.origin), "an entry counts only within its reply");
+        assert!(self.is_applying_catch_up_reply(read.origin), "an entry counts only within its reply");
         let (origin, number, mut is_wanted) = (read.origin, entry.number, false);
         let places =
             entry.places.iter().filter_map(|(at, sequence)| Some((&read.streams.get(*at)?.to, *sequence)));
         for (to, sequence) in places {
             if to == own.node && self.is_behind(origin) {
-                is_wanted |= sequence > own.sequence && number >= self.had(origin);
-                self.raise(origin, number.saturating_add(1));
+                is_wanted |= sequence > own.sequence && number >= self.received_watermark(origin);
+                self.raise_received_watermark(origin, number.saturating_add(1));
             }
             for part in self.parts.iter_mut().filter(|part| part.former == *to) {
-                is_wanted |= part.has(origin, (sequence, number), topic);
+                is_wanted |= part.covers_publish(origin, (sequence, number), topic);
                 part.after.entry(origin).and_modify(|it| it.from = it.from.max(number.saturating_add(1)));
             }
         }
@@ -284,10 +285,10 @@ impl SessionCatchUpPositions {
 
     /// Advances the session to the publish `number` in all streams of an origin. The origin has confirmed that its
     /// reply omitted no earlier publish.
-    pub fn pass_all_below(&mut self, origin: u64, number: u64) {
-        assert!(self.is_reading(origin), "an origin vouches only for what was asked for");
+    pub fn advance_all_streams_to(&mut self, origin: u64, number: u64) {
+        assert!(self.is_applying_catch_up_reply(origin), "an origin vouches only for what was asked for");
         if self.is_behind(origin) {
-            self.raise(origin, number);
+            self.raise_received_watermark(origin, number);
         }
         self.parts
             .iter_mut()
@@ -298,13 +299,14 @@ impl SessionCatchUpPositions {
     /// Returns whether all of the origin's messages that the session has skipped, and not read since, are still
     /// buffered.
     pub fn buffers_all_skipped(&self, origin: u64) -> bool {
-        self.recent.get(&origin).is_none_or(|recent| recent.complete_from <= self.had(origin))
+        self.recent.get(&origin).is_none_or(|recent| recent.complete_from <= self.received_watermark(origin))
     }
 
     /// Finishes reading an origin's missed messages. Returns the buffered messages that have overtaken the last reply,
     /// and the stream parts that need no longer be kept for this session.
     pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<FinishedCatchUpRange>) {
-        let (had, recent) = (self.had(origin), self.recent.remove(&origin).unwrap_or_default());
+        let (had, recent) =
+            (self.received_watermark(origin), self.recent.remove(&origin).unwrap_or_default());
         let overtaken = recent.messages.into_iter().filter(|(number, _)| *number >= had);
         let read = self.parts.iter_mut().filter_map(|part| {
             part.after.remove(&origin).map(|_| FinishedCatchUpRange {
@@ -344,7 +346,7 @@ impl SessionCatchUpPositions {
     pub fn finish_arrival(&mut self, missing: &[u64]) {
         let open: BTreeSet<u64> = self.behind().into_iter().chain(missing.iter().copied()).collect_set();
         self.had.retain(|origin, _| open.contains(origin));
-        missing.iter().for_each(|origin| self.raise(*origin, 0));
+        missing.iter().for_each(|origin| self.raise_received_watermark(*origin, 0));
     }
 
     /// Returns the state for the session's next owner: the stream parts still to read, and for each origin the publish
@@ -363,7 +365,7 @@ impl SessionCatchUpPositions {
             *had = number.max(*had);
         }
         // Publishes are only nearly in the order of their numbers, so the position in the stream decides.
-        own.after.iter_mut().for_each(|(origin, position)| position.from = self.had(*origin));
+        own.after.iter_mut().for_each(|(origin, position)| position.from = self.received_watermark(*origin));
         // A restarted node has the same claim as the session in its replica. The new part must not skip messages that
         // the session from the replica still has to read.
         for older in self.parts.iter().filter(|it| (&it.former, it.claim) == (&own.former, own.claim)) {
@@ -387,7 +389,7 @@ impl SessionCatchUpPositions {
     /// Merges the result of [`SessionCatchUpPositions::export`] into these positions. If both have the same part, the higher position
     /// wins.
     pub fn import(&mut self, parts: Vec<SessionCatchUpRange>, had: Vec<(u64, u64)>) {
-        had.into_iter().for_each(|(origin, number)| self.raise(origin, number));
+        had.into_iter().for_each(|(origin, number)| self.raise_received_watermark(origin, number));
         for part in parts.into_iter().filter(|part| !part.after.is_empty()) {
             self.reading = None;
             let is_same =
@@ -408,19 +410,19 @@ impl SessionCatchUpPositions {
     /// `former`, the publishes that it has already received are excluded.
     pub fn keep_passed_over(&mut self, former: SessionCatchUpPositions, descends: bool) {
         let mut parts = former.parts;
-        parts.retain(|part| SessionCatchUpRange::is_passed_over(part.claim));
+        parts.retain(|part| SessionCatchUpRange::is_skipped_marker(part.claim));
         for (origin, position) in parts.iter_mut().filter(|_| descends).flat_map(|part| &mut part.after) {
-            position.from = position.from.max(self.had(*origin));
+            position.from = position.from.max(self.received_watermark(*origin));
         }
         self.import(parts, Vec::new());
         self.recent = former.recent;
     }
 
-    fn had(&self, origin: u64) -> u64 {
+    fn received_watermark(&self, origin: u64) -> u64 {
         self.had.get(&origin).copied().unwrap_or_default()
     }
 
-    fn raise(&mut self, origin: u64, number: u64) {
+    fn raise_received_watermark(&mut self, origin: u64, number: u64) {
         let had = self.had.entry(origin).or_default();
         *had = number.max(*had);
     }

@@ -121,7 +121,7 @@ impl MissedMessageReader {
     // Inputs.
 
     /// Notes that a client's session has missed messages of this reader's origin, and has to read them.
-    pub fn handle_behind(&mut self, client: &str) {
+    pub fn handle_session_behind(&mut self, client: &str) {
         self.sessions.insert(client, CatchUpStage::Behind(0));
     }
 
@@ -135,7 +135,7 @@ impl MissedMessageReader {
         if sources != self.sources {
             (self.sources, self.state, self.doublings) = (sources, MissedMessageReaderState::Idle, 0);
             let further = self.sessions.take(CatchUpStage::Behind(1)..=*CatchUpStage::ALL.end(), usize::MAX);
-            further.iter().flatten().for_each(|client| self.handle_behind(client));
+            further.iter().flatten().for_each(|client| self.handle_session_behind(client));
         }
     }
 
@@ -154,7 +154,7 @@ impl MissedMessageReader {
     }
 
     /// Schedules the request with this token again: the asked node is not working on it, so it or its reply was lost.
-    pub fn handle_lost(&mut self, token: u64) {
+    pub fn handle_request_lost(&mut self, token: u64) {
         if let MissedMessageReaderState::Asked { source, step, .. } = &mut self.state
             && step.token == token
         {
@@ -189,7 +189,7 @@ impl MissedMessageReader {
         let (took, aim) = (now.saturating_duration_since(at), CATCH_UP_REQUEST_TARGET_TIME + 2 * round_trip);
         if took > 2 * aim {
             self.doublings = self.doublings.saturating_sub(1);
-        } else if took < aim && end.is_none() && self.step_bytes() < CATCH_UP_REQUEST_BYTES_RANGE.1 {
+        } else if took < aim && end.is_none() && self.bytes_per_request() < CATCH_UP_REQUEST_BYTES_RANGE.1 {
             self.doublings += 1;
         }
         let (is_heir, mut going_on) = (matches!(self.sources, CatchUpSourceNodes::Heirs(..)), Vec::new());
@@ -247,7 +247,7 @@ impl MissedMessageReader {
                 self.waiting_for(source).take(SESSIONS_PER_CATCH_UP_MAX).collect(),
             );
         }
-        let (sources, bytes) = (self.sources.reachable(), self.step_bytes());
+        let (sources, bytes) = (self.sources.reachable(), self.bytes_per_request());
         debug_assert!(bytes <= CATCH_UP_REQUEST_BYTES_RANGE.1, "a request has grown beyond its limit");
         match &mut self.state {
             MissedMessageReaderState::Due(source, clients) if may_ask => {
@@ -286,7 +286,7 @@ impl MissedMessageReader {
         }
     }
 
-    fn step_bytes(&self) -> u32 {
+    fn bytes_per_request(&self) -> u32 {
         CATCH_UP_REQUEST_BYTES_RANGE.0 << self.doublings
     }
 
@@ -316,7 +316,7 @@ mod tests {
 
     fn reader(sources: CatchUpSourceNodes, clients: &[&str]) -> MissedMessageReader {
         let mut reader = MissedMessageReader::default();
-        clients.iter().for_each(|client| reader.handle_behind(client));
+        clients.iter().for_each(|client| reader.handle_session_behind(client));
         reader.handle_sources(sources);
         reader
     }
@@ -339,7 +339,7 @@ mod tests {
     fn a_latecomer_takes_the_next_pass() {
         let (mut reader, now) = (reader(CatchUpSourceNodes::Origin(node("o")), &["a", "b"]), Instant::now());
         assert_eq!(ask(&mut reader, now), (node("o"), 32 << 10, "a b".into()));
-        reader.handle_behind("late");
+        reader.handle_session_behind("late");
         reader.handle_reply(&[CatchUpReplyEffect::Advanced; 2], None, NEAR, now);
         assert_eq!(ask(&mut reader, now), (node("o"), 64 << 10, "a b".into()));
         reader.handle_reply(
@@ -361,9 +361,9 @@ mod tests {
             let action = reader.poll(0, true, NEAR, began + Duration::from_secs(3600 * hours));
             assert_eq!(action, Some(CatchUpAction::Probe(node("o"), 7)));
         }
-        reader.handle_lost(6);
+        reader.handle_request_lost(6);
         assert!(reader.step(7).is_some());
-        reader.handle_lost(7);
+        reader.handle_request_lost(7);
         assert_eq!(ask(&mut reader, began).2, "a");
     }
 

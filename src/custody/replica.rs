@@ -116,8 +116,10 @@ impl RecoveredIncarnations {
 
     /// Returns whether the disk has a newer incarnation than `start`, but `start` itself was never recovered. The newer
     /// incarnation began without that state, and ended before it had recovered it or reported it lost.
-    pub fn skips(&self, start: &IncarnationId, disk: &StateOnDisk) -> bool {
-        Some(start) < self.stored.as_ref() && disk.batch_of(start).is_none() && !self.taken.contains(start)
+    pub fn has_skipped_incarnation(&self, start: &IncarnationId, disk: &StateOnDisk) -> bool {
+        Some(start) < self.stored.as_ref()
+            && disk.last_batch_of(start).is_none()
+            && !self.taken.contains(start)
     }
 
     /// Returns whether no earlier incarnation was recovered, neither from the disk nor from a replica.
@@ -141,7 +143,7 @@ impl ReplicaSummary {
 
 impl StateOnDisk {
     /// Returns the number of the last batch of changes that the disk has from the incarnation `start`.
-    pub fn batch_of(&self, start: &IncarnationId) -> Option<u64> {
+    pub fn last_batch_of(&self, start: &IncarnationId) -> Option<u64> {
         self.batches.iter().find(|(of, _)| of == start).map(|(_, batch)| *batch)
     }
 }

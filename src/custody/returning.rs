@@ -124,7 +124,7 @@ impl RecoveryRounds {
 
     /// Stops waiting for the keepers of earlier incarnations after `forget_after`, when the cluster forgets unreachable
     /// nodes.
-    pub fn handle_age(&mut self, forget_after: Duration, now: Instant) {
+    pub fn handle_keeper_wait_expiry(&mut self, forget_after: Duration, now: Instant) {
         self.keepers.iter_mut().filter(|_| now >= self.began + forget_after).for_each(BTreeSet::clear);
     }
 
@@ -134,7 +134,7 @@ impl RecoveryRounds {
     }
 
     /// Returns whether any node has known an earlier incarnation.
-    pub fn has_earlier_start(&self) -> bool {
+    pub fn has_earlier_incarnation(&self) -> bool {
         self.keepers.is_some()
     }
 

@@ -179,7 +179,7 @@ impl<A> RoundAnswers<A> {
     }
 
     /// Returns whether all these members have answered. A stopping member still answers pings, but is not asked.
-    pub fn are_from(&self, members: &BTreeSet<NodeName>) -> bool {
+    pub fn include_all_of(&self, members: &BTreeSet<NodeName>) -> bool {
         let heard: BTreeSet<_> = self.others.keys().map(|from| &from.name).collect_set();
         members.iter().all(|member| heard.contains(member))
     }

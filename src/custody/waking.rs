@@ -67,7 +67,7 @@ impl ProcessSuspension {
 
     /// Returns whether a CONNECT that waited through the suspension may be older than the connection that the client
     /// made to another node at `connected`.
-    pub fn may_precede(&self, connected: Stamp) -> bool {
+    pub fn queued_connect_may_precede(&self, connected: Stamp) -> bool {
         connected >= self.began
     }
 }
@@ -94,14 +94,14 @@ impl SuspensionDetector {
 
     /// Returns until when client input may be read without another beat to show that the process was not suspended.
     /// `None` means no limit.
-    pub fn trusted_until(&self) -> Option<Instant> {
+    pub fn may_read_clients_until(&self) -> Option<Instant> {
         self.last.map(|last| last + PROCESS_SUSPENSION_THRESHOLD)
     }
 }
 
 impl WaitAfterSuspension {
     /// Returns whether a peer that was reachable before this process was suspended has not answered since.
-    pub fn misses(&self, peer: &NodeName) -> bool {
+    pub fn still_awaits_peer(&self, peer: &NodeName) -> bool {
         self.awaited.contains(peer)
     }
 

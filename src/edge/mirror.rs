@@ -101,7 +101,8 @@ impl EdgeRetainedMirror {
                 lane: PriorityLaneTopics { lane, urgent },
             }
         };
-        let (up, down) = (topics.upward().map(own).collect(), topics.downward().map(own).collect());
+        let (up, down) =
+            (topics.filters_to_hub().map(own).collect(), topics.filters_to_edge().map(own).collect());
         let (sent, received) = if is_hub { (down, up) } else { (up, down) };
         EdgeRetainedMirror {
             sent,
@@ -117,7 +118,7 @@ impl EdgeRetainedMirror {
     }
 
     /// Also compares the certificates of the Sparkplug births that go up. An end that does not, ignores their digests.
-    pub fn add_certificates(&mut self, is_hub: bool) {
+    pub fn include_sparkplug_births(&mut self, is_hub: bool) {
         let up = if is_hub { &mut self.received } else { &mut self.sent };
         up.extend(
             up.clone().into_iter().map(|way| MirroredFilter { root: SPARKPLUG_CERTIFICATE_PREFIX, ..way }),
@@ -159,7 +160,8 @@ impl EdgeRetainedMirror {
                 (self.last_round.wrapping_add(1), now + RETAINED_SYNC_ROUND_DELAYS.1);
             let (last_change, inventory) = (store.last_change(), BTreeMap::new());
             self.round = Some(RetainedMirrorRound { last_change, inventory, bytes: 0, is_ended: None });
-            let digests = self.sent.iter().map(|way| (way.name(), digest_of_all(way, store))).collect();
+            let digests =
+                self.sent.iter().map(|way| (way.filter_on_edge(), digest_of_all(way, store))).collect();
             self.output.push_back(RetainedMirrorOutput::Control(EdgeControlMessage::Digests {
                 round: self.last_round,
                 digests,
@@ -167,7 +169,7 @@ impl EdgeRetainedMirror {
         }
         if let Some((round, digests)) = self.question.take_if(|_| now >= self.next_answer) {
             self.next_answer = now + RETAINED_SYNC_ANSWER_PAUSE_MIN;
-            self.answer(round, &digests, store, is_full());
+            self.answer_digests(round, &digests, store, is_full());
         }
     }
 
@@ -181,7 +183,7 @@ impl EdgeRetainedMirror {
             .min()
     }
 
-    fn answer(
+    fn answer_digests(
         &mut self,
         round: u32,
         digests: &[(String, MirrorDigest)],
@@ -190,7 +192,8 @@ impl EdgeRetainedMirror {
     ) {
         let (mut filters, mut inventory, mut pairs) = (Vec::new(), BTreeMap::new(), Vec::new());
         for way in &self.received {
-            let Some((filter, theirs)) = digests.iter().find(|(filter, _)| *filter == way.name()) else {
+            let Some((filter, theirs)) = digests.iter().find(|(filter, _)| *filter == way.filter_on_edge())
+            else {
                 continue;
             };
             let own = digest_of_all(way, store);
@@ -239,18 +242,19 @@ impl EdgeRetainedMirror {
         let Some((filters, is_full)) = is_ended else { return };
         let mut topics = BTreeSet::new();
         // The other end is not trusted: only topics of the filters of this end are sent.
-        for way in self.sent.iter().filter(|way| filters.iter().any(|filter| *filter == way.name())) {
-            let is_of_way = |topic: &&String| way.has(topic);
+        for way in self.sent.iter().filter(|way| filters.iter().any(|filter| *filter == way.filter_on_edge()))
+        {
+            let is_of_way = |topic: &&String| way.matches_edge_topic(topic);
             let mut cleared: BTreeSet<&str> =
                 inventory.keys().filter(is_of_way).map(String::as_str).collect_set();
             for_each_retained_digest(way, store, &mut |topic, digest, change| {
                 cleared.remove(topic);
                 if inventory.get(topic).map_or(!is_full, |theirs| *theirs != digest) && change <= last_change
                 {
-                    topics.insert(way.here(topic));
+                    topics.insert(way.local_topic_for(topic));
                 }
             });
-            topics.extend(cleared.into_iter().map(|topic| way.here(topic)));
+            topics.extend(cleared.into_iter().map(|topic| way.local_topic_for(topic)));
         }
         self.output.extend(topics.into_iter().map(RetainedMirrorOutput::Value));
     }
@@ -258,19 +262,19 @@ impl EdgeRetainedMirror {
 
 impl MirroredFilter {
     /// Returns whether it has the topic with this name on the edge.
-    fn has(&self, name: &str) -> bool {
+    fn matches_edge_topic(&self, name: &str) -> bool {
         let rest = if self.root.is_empty() { Some(name) } else { birth_topic_of_certificate(name) };
         rest.and_then(|rest| Topic::new(rest).ok())
             .is_some_and(|topic| self.filter.matches(topic) && self.lane.has(topic))
     }
 
     /// Returns the whole filter on the edge, by which both ends know it.
-    fn name(&self) -> String {
+    fn filter_on_edge(&self) -> String {
         format!("{}{}", self.root, self.filter)
     }
 
     /// Returns the name at this end for one on the edge.
-    fn here(&self, name: &str) -> String {
+    fn local_topic_for(&self, name: &str) -> String {
         format!("{}{}{}", self.root, self.prefix, name.strip_prefix(self.root).unwrap_or(name))
     }
 }
@@ -281,11 +285,11 @@ fn for_each_retained_digest(
     store: &dyn RetainedMirrorStore,
     visit: &mut dyn FnMut(&str, MirrorDigest, u64),
 ) {
-    let Ok(whole) = TopicFilter::parse(&way.here(&way.name())) else { return };
-    let before = way.here(way.root);
+    let Ok(whole) = TopicFilter::parse(&way.local_topic_for(&way.filter_on_edge())) else { return };
+    let before = way.local_topic_for(way.root);
     store.for_each(&whole, &mut |topic, payload, change| {
         let name = topic.as_str().strip_prefix(&before).map(|rest| format!("{}{rest}", way.root));
-        let Some(name) = name.filter(|name| way.has(name)) else { return };
+        let Some(name) = name.filter(|name| way.matches_edge_topic(name)) else { return };
         let mut hash = ring::digest::Context::new(&ring::digest::SHA256);
         [name.as_bytes(), &[0], payload].into_iter().for_each(|part| hash.update(part));
         visit(&name, *hash.finish().as_ref().first_chunk().expect("it has 32 bytes"), change);
@@ -331,7 +335,7 @@ pub(super) fn fuzz(mut data: &[u8]) {
         mirror.poll(&store, || false, now + RETAINED_SYNC_ROUND_DELAYS.0);
         for output in mirror.output.drain(..) {
             if let RetainedMirrorOutput::Value(topic) = output {
-                assert!(Topic::new(&topic).ok().is_none_or(|topic| topics.goes_down(topic)), "{topic}");
+                assert!(Topic::new(&topic).ok().is_none_or(|topic| topics.edge_may_read(topic)), "{topic}");
             }
         }
         let Ok((control, rest)) = postcard::take_from_bytes(data) else { return };

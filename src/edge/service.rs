@@ -134,7 +134,7 @@ impl EdgeService {
                 now,
             );
             if link.rights.is_none() || broker.topics.certifies {
-                mirror.add_certificates(link.rights.is_some());
+                mirror.include_sparkplug_births(link.rights.is_some());
             }
             self.links.push(ServedEdgeLink {
                 link: Arc::downgrade(&link),
@@ -153,7 +153,7 @@ impl EdgeService {
             }
         }
         if has_changed || self.next_review.is_some_and(|due| due <= now) {
-            self.next_review = self.review().then_some(now + ENFORCE_EDGE_GRANTS_EVERY);
+            self.next_review = self.enforce_grants().then_some(now + ENFORCE_EDGE_GRANTS_EVERY);
         }
         self.links
             .retain_mut(|served| served.link.upgrade().map(|link| served.poll(&broker, &link)).is_some());
@@ -161,7 +161,7 @@ impl EdgeService {
     }
 
     /// Holds the sessions of edges on this node to their grants. Returns whether the cluster has or had any edge.
-    fn review(&mut self) -> bool {
+    fn enforce_grants(&mut self) -> bool {
         let (broker, mut former) = (&self.broker, std::mem::take(&mut self.subscribed));
         end_revoked_edge_sessions(broker);
         let edges = broker.tables.edges();
@@ -201,8 +201,12 @@ impl ServedEdgeLink {
     fn poll(&mut self, broker: &Broker, link: &EdgeLink) {
         let now = clock::now();
         self.has_diverted = self.has_diverted
-            || link.diverted().is_none_or(|filters| broker.subscriptions.divert(&link.client, &filters));
-        for control in link.take_inbox().iter().filter_map(|payload| postcard::from_bytes(payload).ok()) {
+            || link
+                .urgent_session_filters()
+                .is_none_or(|filters| broker.subscriptions.divert_to_urgent_session(&link.client, &filters));
+        for control in
+            link.take_control_payloads().iter().filter_map(|payload| postcard::from_bytes(payload).ok())
+        {
             match (control, &link.rights) {
                 (EdgeControlMessage::Report(report), Some(rights)) if now >= self.next_report => {
                     self.next_report = now + STORE_EDGE_REPORT_EVERY;
@@ -246,13 +250,13 @@ fn retain_edge_report(broker: &Broker, rights: &EdgeRights, mut report: EdgeSelf
     }
     if former.as_ref() != Some(&new) {
         let payload = serde_json::to_vec(&new).expect("texts and numbers are JSON");
-        broker.publishing.publish_state(&edge_status_topic(&rights.name, "report"), &payload);
+        broker.publishing.publish_retained_broker_state(&edge_status_topic(&rights.name, "report"), &payload);
     }
 }
 
 impl RetainedMirrorStore for RetainedMessages {
     fn for_each(&self, filter: &TopicFilter, visit: &mut dyn FnMut(Topic<'_>, &[u8], u64)) {
-        self.for_each_application(filter, clock::now(), |message, change| {
+        self.for_each_full_message(filter, clock::now(), |message, change| {
             visit(message.topic, message.payload, change)
         });
     }

@@ -153,7 +153,7 @@ impl Uplink {
         stream.flush().await?;
         let mut received = &[stream.read_u8().await?][..];
         if received == [COMPRESSED_STREAM_FIRST_BYTE] {
-            stream.compress(std::mem::take(&mut received))?;
+            stream.enable_compression(std::mem::take(&mut received))?;
         }
         let mut stream = PacketStream::new(Box::new(stream), limits.max_packet_size).after(received);
         let answer = stream.ask(&[]).await?;

@@ -86,13 +86,13 @@ impl<T> EmulatedIpChannel<T> {
                 let len = packet.remaining.min(IP_PAYLOAD_MAX);
                 *free_at += self.profile.time_for(ETHERNET_HEADER + IP_HEADER + len);
                 packet.remaining -= len;
-                packet.has_lost_fragment |= 100.0 * self.random.share() < loss_percent
+                packet.has_lost_fragment |= 100.0 * self.random.next_fraction() < loss_percent
                     || mtu.is_some_and(|mtu| IP_HEADER + len > mtu);
                 if packet.remaining > 0 {
                     queue.push_front(packet);
                 } else if !packet.has_lost_fragment {
                     let delay = Duration::from_millis(round_trip_ms.saturating_sub(jitter_ms)) / 2
-                        + Duration::from_millis(jitter_ms).mul_f64(self.random.share());
+                        + Duration::from_millis(jitter_ms).mul_f64(self.random.next_fraction());
                     self.transmitted += 1;
                     self.arriving.insert((*free_at + delay, self.transmitted), packet.content);
                 }
@@ -110,7 +110,7 @@ struct SplitMix(u64);
 
 impl SplitMix {
     /// Returns a number from 0 to below 1.
-    fn share(&mut self) -> f64 {
+    fn next_fraction(&mut self) -> f64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
         let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);

@@ -104,7 +104,7 @@ impl HistoryPage {
         let records = std::iter::successors(self.record_at(0), |(_, body)| self.record_at(body.end));
         for (at, stamp) in records
             .map(|(stamp, body)| (body.start - HISTORY_RECORD_HEADER_LEN, stamp))
-            .chain(self.number_at(0).map(|after| (0, after)))
+            .chain(self.u64_at_offset(0).map(|after| (0, after)))
         {
             bytes[at..at + 8].copy_from_slice(&stamp.saturating_sub(shift).to_le_bytes());
         }
@@ -113,7 +113,7 @@ impl HistoryPage {
 
     /// Returns the stamp of the record before its first one.
     pub fn after(&self) -> u64 {
-        self.number_at(0).unwrap_or_default()
+        self.u64_at_offset(0).unwrap_or_default()
     }
 
     /// Returns the number of its records.
@@ -123,7 +123,7 @@ impl HistoryPage {
 
     /// Returns the time at which its records have ended, if it is a tombstone.
     pub fn ended(&self) -> Option<u64> {
-        self.number_at(8).filter(|ended| *ended > 0)
+        self.u64_at_offset(8).filter(|ended| *ended > 0)
     }
 
     /// Returns the stamp and the place of the body of the record that begins at `at`, or of the first record.
@@ -131,10 +131,10 @@ impl HistoryPage {
         let at = at.max(HISTORY_PAGE_HEADER_LEN);
         let length = u32::from_le_bytes(*self.0.get(at + 8..)?.first_chunk()?) as usize;
         let end = (at + HISTORY_RECORD_HEADER_LEN).checked_add(length).filter(|end| *end <= self.0.len())?;
-        Some((self.number_at(at)?, at + HISTORY_RECORD_HEADER_LEN..end))
+        Some((self.u64_at_offset(at)?, at + HISTORY_RECORD_HEADER_LEN..end))
     }
 
-    fn number_at(&self, at: usize) -> Option<u64> {
+    fn u64_at_offset(&self, at: usize) -> Option<u64> {
         Some(u64::from_le_bytes(*self.0.get(at..)?.first_chunk()?))
     }
 }

@@ -31,7 +31,7 @@ impl HistoryPosition {
     /// Returns the highest stamp from `stamp` on up to which no record of a track is wanted.
     pub fn skip(&self, track: u64, stamp: u64) -> u64 {
         let stamp = stamp.max(self.floor);
-        let span = self.spans.get(self.first_reaching(track, stamp));
+        let span = self.spans.get(self.first_span_index_reaching(track, stamp));
         span.filter(|span| span.track == track && span.after <= stamp).map_or(stamp, |span| span.last)
     }
 
@@ -45,7 +45,7 @@ impl HistoryPosition {
         if last <= after.max(self.floor) {
             return;
         }
-        let from = self.first_reaching(track, after);
+        let from = self.first_span_index_reaching(track, after);
         let touched = self.spans[from..].iter().take_while(|span| span.track == track && span.after <= last);
         let (mut new, mut count) = (HistoryTrackSpan { track, after, last }, 0);
         for span in touched {
@@ -73,7 +73,7 @@ impl HistoryPosition {
     }
 
     /// Returns the index of the first span that is of a later track, or of this one and ends at this stamp or later.
-    fn first_reaching(&self, track: u64, stamp: u64) -> usize {
+    fn first_span_index_reaching(&self, track: u64, stamp: u64) -> usize {
         self.spans.partition_point(|span| (span.track, span.last) < (track, stamp))
     }
 }

@@ -87,7 +87,7 @@ impl<'a> ReplayRequest<'a> {
 
 impl ReplayStart {
     /// Returns the stamp above which records are wanted, for a subscription at `now`.
-    pub fn floor(self, now: u64) -> u64 {
+    pub fn start_after_stamp(self, now: u64) -> u64 {
         match self {
             ReplayStart::At(stamp) => stamp.saturating_sub(1),
             ReplayStart::Ago(age) => now.saturating_sub(age),

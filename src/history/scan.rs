@@ -168,13 +168,17 @@ pub fn scan(
     let is_wanted = record_topic_matcher(&query.filter, stays);
     let (mut scanned, mut is_partial) = (0, false);
     let stopped_before = loop {
-        cursors.sort_by_key(HistoryScanCursor::bound);
-        let limit = cursors.get(1).map_or(u64::MAX, HistoryScanCursor::bound).min(query.through);
-        let Some(cursor) = cursors.first_mut().filter(|it| it.bound() <= query.through) else { break None };
+        cursors.sort_by_key(HistoryScanCursor::next_stamp_lower_bound);
+        let limit =
+            cursors.get(1).map_or(u64::MAX, HistoryScanCursor::next_stamp_lower_bound).min(query.through);
+        let Some(cursor) = cursors.first_mut().filter(|it| it.next_stamp_lower_bound() <= query.through)
+        else {
+            break None;
+        };
         let unwanted = query.position.skip(cursor.track, cursor.reached);
         if cursor.next.is_some() {
-            if !scan.pass(cursor, limit, &is_wanted) {
-                break Some(cursor.bound());
+            if !scan.scan_page_up_to(cursor, limit, &is_wanted) {
+                break Some(cursor.next_stamp_lower_bound());
             }
         } else if unwanted > cursor.reached {
             (cursor.reached, cursor.span) = (unwanted, None);
@@ -182,7 +186,7 @@ pub fn scan(
                 cursors.swap_remove(0);
             }
         } else if scanned >= HISTORY_SCAN_BYTES_MAX {
-            break Some(cursor.bound());
+            break Some(cursor.next_stamp_lower_bound());
         } else {
             match page_after(cursor.part, cursor.reached) {
                 NextPage::Page(page, last) if last > cursor.reached => {
@@ -225,7 +229,7 @@ fn record_topic_matcher<'a>(
 
 impl HistoryScanCursor {
     /// Returns the lowest stamp that its next record can have.
-    fn bound(&self) -> u64 {
+    fn next_stamp_lower_bound(&self) -> u64 {
         self.next.as_ref().map_or(self.reached.saturating_add(1), |next| next.stamp)
     }
 
@@ -234,11 +238,11 @@ impl HistoryScanCursor {
             // The records in between are on another node.
             (self.reached, self.span) = (page.after(), None);
         }
-        self.go_on(page, 0, last, through);
+        self.seek_next_record(page, 0, last, through);
     }
 
     /// Finds the next record from a place in a page on. The rest of a malformed page counts as lost.
-    fn go_on(&mut self, page: HistoryPage, mut at: usize, last: u64, through: u64) {
+    fn seek_next_record(&mut self, page: HistoryPage, mut at: usize, last: u64, through: u64) {
         self.next = loop {
             match page.record_at(at) {
                 Some((stamp, body)) if stamp <= self.reached => at = body.end,
@@ -257,7 +261,7 @@ impl HistoryScanCursor {
 
 impl HistoryScan<'_> {
     /// Passes the records of a cursor's page up to the stamp `limit`. Returns `false` if the answer is full.
-    fn pass(
+    fn scan_page_up_to(
         &mut self,
         cursor: &mut HistoryScanCursor,
         limit: u64,
@@ -292,7 +296,7 @@ impl HistoryScan<'_> {
                 }
             }
             (cursor.reached, self.spans[span].stamp) = (stamp, stamp);
-            cursor.go_on(page, body.end, last, self.query.through);
+            cursor.seek_next_record(page, body.end, last, self.query.through);
         }
         true
     }
@@ -358,7 +362,7 @@ impl HistoryScanAnswer {
     }
 
     /// Returns the question for the rest of its record, if that is too long for one answer to `query`.
-    pub fn question_for_rest(&self, query: &HistoryScanQuery) -> Option<HistoryScanQuery> {
+    pub fn query_for_record_rest(&self, query: &HistoryScanQuery) -> Option<HistoryScanQuery> {
         let HistoryScanItem { track, stamp, kind: HistoryScanItemKind::Record(length), .. } =
             *self.items.first()?
         else {
@@ -373,7 +377,7 @@ impl HistoryScanAnswer {
     }
 
     /// Adds the answer to that question. Returns `false` if the record has gone meanwhile.
-    pub fn add_rest(&mut self, rest: &HistoryScanAnswer) -> bool {
+    pub fn append_record_rest(&mut self, rest: &HistoryScanAnswer) -> bool {
         self.bodies.extend_from_slice(&rest.bodies);
         !rest.bodies.is_empty()
     }

@@ -55,8 +55,8 @@ fn read(nodes: &[&Node], query: &mut HistoryScanQuery) -> Vec<i64> {
         for (name, node) in nodes.iter().enumerate().map(|(at, node)| (at.to_string(), node)) {
             if merge.is_due(&name) {
                 let mut answer = ask(node, query);
-                while let Some(rest) = answer.question_for_rest(query) {
-                    assert!(answer.add_rest(&ask(node, &rest)));
+                while let Some(rest) = answer.query_for_record_rest(query) {
+                    assert!(answer.append_record_rest(&ask(node, &rest)));
                 }
                 merge.handle_answer(
                     &name,

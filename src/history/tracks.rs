@@ -68,7 +68,7 @@ impl HistoryTracks {
     }
 
     /// Notes by how many microseconds the time has moved since the process began. A large step ends all tracks.
-    pub fn follow_time(&mut self, moved: i64) {
+    pub fn handle_time_shift(&mut self, moved: i64) {
         if moved.abs_diff(self.moved) > 2 * CLOCK_LEAD_MICROS_MAX {
             self.closed = self.close();
             let ended = std::mem::take(&mut self.by_history).into_values();
@@ -103,7 +103,7 @@ impl HistoryTracks {
     }
 
     /// Returns the number of pages that [`HistoryTracks::close`] would return.
-    pub fn open_pages(&self) -> usize {
+    pub fn open_page_count(&self) -> usize {
         self.closed.len() + self.by_history.values().filter(|track| track.open.bytes() > 0).count()
     }
 

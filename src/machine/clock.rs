@@ -101,7 +101,7 @@ fn with_cluster_clock<T>(work: impl FnOnce(&ClusterClockState, Duration) -> T) -
     let machine = current_simulated_machine();
     // A real process may have several runtimes, each with its own paused clock.
     let (steady, now) =
-        machine.as_deref().map_or_else(|| (&STEADY, Instant::now()), |it| (it.steady_clock(), now()));
+        machine.as_deref().map_or_else(|| (&STEADY, Instant::now()), |it| (it.cluster_clock_state(), now()));
     let (at, time) = *steady.origin.get_or_init(|| (now, wall_since_unix_epoch()));
     work(steady, time + now.saturating_duration_since(at))
 }
@@ -127,7 +127,7 @@ impl InstantWallConverter {
     }
 
     /// Returns what the wall clock will show at `at`, which is not in the past.
-    pub fn to_wall_ms(self, at: Instant) -> u64 {
+    pub fn to_future_wall_ms(self, at: Instant) -> u64 {
         let left = u64::try_from(at.saturating_duration_since(self.now).as_millis()).unwrap_or(u64::MAX);
         self.wall_ms.saturating_add(left)
     }
@@ -146,11 +146,11 @@ impl InstantWallConverter {
 
     /// Returns when the wall clock has shown or will show `wall_ms`.
     pub fn to_any_instant(self, wall_ms: u64) -> Instant {
-        if wall_ms < self.wall_ms { self.to_past_instant(wall_ms) } else { self.to_instant(wall_ms) }
+        if wall_ms < self.wall_ms { self.to_past_instant(wall_ms) } else { self.to_future_instant(wall_ms) }
     }
 
     /// Returns when the wall clock will show `wall_ms`, or the present if that has passed.
-    pub fn to_instant(self, wall_ms: u64) -> Instant {
+    pub fn to_future_instant(self, wall_ms: u64) -> Instant {
         let left = Duration::from_millis(wall_ms.saturating_sub(self.wall_ms));
         self.now.checked_add(left).unwrap_or(self.now)
     }

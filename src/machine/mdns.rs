@@ -84,7 +84,7 @@ impl Mdns {
     }
 
     /// Returns whether the queries go on. The daemon ends them if answers come faster than they are read.
-    pub fn is_asking(&self) -> bool {
+    pub fn is_browsing(&self) -> bool {
         self.daemon.is_none() || self.events.is_some()
     }
 
@@ -105,7 +105,7 @@ impl Mdns {
         self.found.iter()
     }
 
-    /// Waits until [`Mdns::found`] or [`Mdns::is_asking`] may have changed. Cancelling loses no change.
+    /// Waits until [`Mdns::found`] or [`Mdns::is_browsing`] may have changed. Cancelling loses no change.
     pub async fn changed(&mut self) {
         if let Some(machine) = current_simulated_machine() {
             loop {

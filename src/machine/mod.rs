@@ -36,10 +36,10 @@ pub trait SimulatedMachine: Send + Sync {
     fn wall_clock(&self) -> SystemTime;
 
     /// Returns its process's state of the cluster's time.
-    fn steady_clock(&self) -> &clock::ClusterClockState;
+    fn cluster_clock_state(&self) -> &clock::ClusterClockState;
 
     /// Returns how often it has lost its power.
-    fn boots(&self) -> u64;
+    fn power_loss_count(&self) -> u64;
 
     /// Binds a TCP port.
     fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>>;
@@ -60,7 +60,7 @@ pub trait SimulatedMachine: Send + Sync {
     fn files(&self) -> Box<dyn DirectoryFiles>;
 
     /// Resolves when its disk has done what it was asked to do so far.
-    fn disk_done(&self) -> SimulatedFuture<()>;
+    fn wait_for_pending_disk_io(&self) -> SimulatedFuture<()>;
 }
 
 thread_local! {
@@ -99,7 +99,7 @@ pub fn processor_time() -> Option<Duration> {
 /// Returns a text that changes each time that the machine boots, if the system has one.
 pub fn boot_id() -> Option<String> {
     match current_simulated_machine() {
-        Some(machine) => Some(machine.boots().to_string()),
+        Some(machine) => Some(machine.power_loss_count().to_string()),
         None => Some(std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?.trim().to_owned()),
     }
 }

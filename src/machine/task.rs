@@ -37,7 +37,7 @@ fn start_blocking(work: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<Any
     let Some(machine) = current_simulated_machine() else { return tokio::task::spawn_blocking(work) };
     spawn(async move {
         let output = work();
-        machine.disk_done().await;
+        machine.wait_for_pending_disk_io().await;
         output
     })
 }

@@ -201,7 +201,7 @@ impl ConnectionAdmission {
 
     /// Returns the permit of a connection whose client's address is known now. Returns `None` if the address has too
     /// many connections. These are closed without an answer, because an answer would need a handshake first.
-    pub(super) fn enter_from(
+    pub(super) fn admit_from_address(
         &self,
         peer: SocketAddr,
         permit: ConnectionPermit,

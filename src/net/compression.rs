@@ -30,7 +30,7 @@ const COMPRESSION_CHUNK_BYTES_MAX: usize = 16 << 10;
 /// The most bytes that may come without giving any.
 const INPUT_BYTES_WITHOUT_OUTPUT_MAX: usize = 2 << COMPRESSION_WINDOW_BITS;
 
-/// A stream that passes bytes unchanged until [`CompressibleStream::compress`] is called.
+/// A stream that passes bytes unchanged until [`CompressibleStream::enable_compression`] is called.
 pub struct CompressibleStream<S> {
     stream: S,
     codec: Option<Box<CompressionCodec>>,
@@ -58,7 +58,7 @@ impl<S> CompressibleStream<S> {
     }
 
     /// Compresses both directions from now on. `received` has the compressed bytes that were read already.
-    pub fn compress(&mut self, received: &[u8]) -> io::Result<()> {
+    pub fn enable_compression(&mut self, received: &[u8]) -> io::Result<()> {
         let mut encoder = Encoder::new(Vec::new(), 3)?;
         [
             CParameter::WindowLog(COMPRESSION_WINDOW_BITS),

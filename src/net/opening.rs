@@ -41,7 +41,7 @@ fn begin_protocol(
     tcp: TcpTransport,
     permit: ConnectionPermit,
 ) {
-    let Some(permit) = admission.enter_from(tcp.peer_address(), permit, clock::now()) else { return };
+    let Some(permit) = admission.admit_from_address(tcp.peer_address(), permit, clock::now()) else { return };
     match protocol {
         ListenerTransportProtocol::Mqtt => connect(admission, tcp, permit),
         ListenerTransportProtocol::Mqtts(tls) => {

@@ -37,7 +37,7 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
         add(
             ReceiverKind::Node,
             peer.name().as_str(),
-            peer.is_reached(),
+            peer.was_just_reachable(),
             cluster.streams.backlog(&peer, clocks.now),
         );
     }
@@ -58,10 +58,13 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
     });
     for (share, size) in groups {
         match share.share {
-            Some(_) => {
-                add(ReceiverKind::Group, &share.to_string(), broker.shares.has_connected(&share), size)
-            }
-            None => add(ReceiverKind::Sink, &share.to_string(), sinks.is_taking(&share), size),
+            Some(_) => add(
+                ReceiverKind::Group,
+                &share.to_string(),
+                broker.shares.has_any_connected_member(&share),
+                size,
+            ),
+            None => add(ReceiverKind::Sink, &share.to_string(), sinks.is_target_accepting_rows(&share), size),
         }
     }
     keep_largest(&mut backlogs, limit);
@@ -84,11 +87,11 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
 fn clients_with_largest_backlogs(broker: &Broker, limit: usize) -> impl Iterator<Item = Arc<Client>> {
     let mut all: Vec<_> =
         broker.sessions.clients().map(|it| (it.queued_bytes().0, it)).filter(|it| it.0 > 0).collect();
-    all.thin_sort_by_key(|(bytes, _)| Reverse(*bytes));
+    all.small_code_sort_by_key(|(bytes, _)| Reverse(*bytes));
     all.into_iter().take(limit).map(|(_, client)| client)
 }
 
 fn keep_largest(backlogs: &mut Vec<BacklogView>, limit: usize) {
-    backlogs.thin_sort_by_key(|backlog| Reverse(backlog.bytes));
+    backlogs.small_code_sort_by_key(|backlog| Reverse(backlog.bytes));
     backlogs.truncate(limit);
 }

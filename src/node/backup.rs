@@ -166,10 +166,10 @@ fn restore_counting(
     for AccessBackup { key, value } in &page.access {
         let kind = BackupKeyKind::of(key, value);
         if kind == BackupKeyKind::User {
-            broker.permissions.require_passwords()?;
+            broker.permissions.check_password_login_enabled()?;
         }
         match broker.tables.import(key, value)? {
-            _ if !kind.is_counted() => {}
+            _ if !kind.is_counted_as_user_or_ban() => {}
             true => restored.access += 1,
             false => restored.access_kept += 1,
         }

@@ -91,7 +91,7 @@ impl NodeShutdownState {
     }
 
     /// Resolves when a drain is requested.
-    pub async fn drain_asked(&self) -> DrainPlan {
+    pub async fn wait_for_drain_request(&self) -> DrainPlan {
         loop {
             if let Some(drain) = &*self.drain.lock() {
                 return drain.plan;
@@ -101,7 +101,7 @@ impl NodeShutdownState {
     }
 
     /// Resolves when the node must leave now.
-    pub async fn leave_asked(&self) {
+    pub async fn wait_for_leave_request(&self) {
         self.leave_asked.notified().await;
     }
 
@@ -116,7 +116,7 @@ impl NodeShutdownState {
     }
 
     /// Ends the drain because all other nodes leave as well.
-    pub fn end_as_last(&self) {
+    pub fn end_drain_as_last_node(&self) {
         self.is_last.store(true, Ordering::Release);
         self.leave_asked.notify_one();
     }
@@ -139,7 +139,7 @@ impl NodeShutdownState {
     }
 
     /// Notes that the node stops or leaves now.
-    pub fn begin_end(&self) {
+    pub fn mark_shutting_down(&self) {
         self.ending.store(true, Ordering::Release);
     }
 

@@ -56,35 +56,35 @@ struct ClientsLeftToDrain {
 impl DrainDriver {
     /// Waits until a drain is requested, and runs it.
     pub async fn run(self) {
-        let plan = self.departure.drain_asked().await;
+        let plan = self.departure.wait_for_drain_request().await;
         tracing::info!(rate = plan.rate, grace = ?plan.grace, "the node is drained, and then leaves");
         super::record_own_node_event(&self.cluster, "is drained, and then leaves");
         self.cluster.transport.announce_drain();
-        self.note(DrainProgress {
+        self.report_drain_progress(DrainProgress {
             clients: self.broker.context.metrics.connected(),
             ..DrainProgress::default()
         });
         let mut progress = tokio::select! {
-            progress = self.empty(plan) => progress,
-            () = self.cluster_shut_down() => {
+            progress = self.move_all_after_grace(plan) => progress,
+            () = self.wait_for_cluster_shutdown() => {
                 tracing::warn!(
                     "all other nodes go as well, and nobody takes the clients and sessions of this one: it stops, and keeps \
                      what it has in its data directory; start the nodes again to go on"
                 );
-                return self.departure.end_as_last();
+                return self.departure.end_drain_as_last_node();
             }
         };
         progress.stage = DrainStage::Flushing;
-        self.note(progress);
+        self.report_drain_progress(progress);
         self.cluster.handovers.flush().await;
         tracing::info!(sessions = progress.sessions_moved, "the node is drained");
         super::record_own_node_event(&self.cluster, "has been drained");
         progress.stage = DrainStage::Leaving;
-        self.note(progress);
+        self.report_drain_progress(progress);
         tokio::time::sleep(LINGER_AFTER_DRAIN).await;
     }
 
-    fn note(&self, progress: DrainProgress) {
+    fn report_drain_progress(&self, progress: DrainProgress) {
         let left =
             if progress.stage == DrainStage::Moving { progress.clients + progress.sessions } else { 0 };
         self.cluster.context.work.note(LongWorkKind::Drain, left, clock::now());
@@ -92,13 +92,13 @@ impl DrainDriver {
     }
 
     /// Waits for load balancers, and then moves all clients.
-    async fn empty(&self, plan: DrainPlan) -> DrainProgress {
+    async fn move_all_after_grace(&self, plan: DrainPlan) -> DrainProgress {
         tokio::time::sleep(plan.grace).await;
         self.move_all(plan).await
     }
 
     /// Returns when all other nodes have left for good or are about to, so that there is no use in waiting for one.
-    async fn cluster_shut_down(&self) {
+    async fn wait_for_cluster_shutdown(&self) {
         let mut alone_since = None;
         loop {
             let now = clock::now();
@@ -133,22 +133,22 @@ impl DrainDriver {
             } else {
                 may_go =
                     (may_go + (now - last).as_secs_f64() * f64::from(plan.rate)).min(f64::from(plan.rate));
-                self.send_off(&mut remaining, &mut may_go, &mut progress, now);
-                self.offer(&mut remaining, &drain_targets, now);
+                self.disconnect_next_clients(&mut remaining, &mut may_go, &mut progress, now);
+                self.offer_remaining_sessions(&mut remaining, &drain_targets, now);
             }
             last = now;
             self.review_offers(&mut remaining, &mut progress, now);
             progress.clients = remaining.connected.len();
             progress.sessions = remaining.away.len() + remaining.offered.len();
-            self.note(progress);
+            self.report_drain_progress(progress);
         }
     }
 
     /// Returns the clients on the node. Clients that were already disconnected need no time to return.
     fn find(&self, now: Instant) -> ClientsLeftToDrain {
         let mut remaining = ClientsLeftToDrain::default();
-        for client in self.broker.sessions.residents() {
-            match self.broker.intake.whereabouts(&client) {
+        for client in self.broker.sessions.non_internal_clients() {
+            match self.broker.intake.client_drain_state(&client) {
                 ClientDrainState::Here => remaining.connected.push(client),
                 ClientDrainState::Offline => remaining.away.push_back((now, client)),
                 ClientDrainState::Moved | ClientDrainState::Over => {}
@@ -157,7 +157,7 @@ impl DrainDriver {
         remaining
     }
 
-    fn send_off(
+    fn disconnect_next_clients(
         &self,
         remaining: &mut ClientsLeftToDrain,
         may_go: &mut f64,
@@ -166,7 +166,7 @@ impl DrainDriver {
     ) {
         while *may_go >= 1.0 {
             let Some(client) = remaining.connected.pop() else { return };
-            if self.broker.intake.whereabouts(&client) == ClientDrainState::Here {
+            if self.broker.intake.client_drain_state(&client) == ClientDrainState::Here {
                 self.broker.intake.send_off(&client);
                 *may_go -= 1.0;
                 progress.clients_sent_away += 1;
@@ -175,7 +175,12 @@ impl DrainDriver {
         }
     }
 
-    fn offer(&self, remaining: &mut ClientsLeftToDrain, drain_targets: &[DrainTarget], now: Instant) {
+    fn offer_remaining_sessions(
+        &self,
+        remaining: &mut ClientsLeftToDrain,
+        drain_targets: &[DrainTarget],
+        now: Instant,
+    ) {
         let context = &self.cluster.context;
         // On a full network, many moves at once would all time out.
         let most = match context.congestion_pause().is_zero() {
@@ -187,7 +192,7 @@ impl DrainDriver {
         while remaining.offered.len() < most
             && let Some((_, client)) = remaining.away.pop_front_if(|(due, _)| *due <= now)
         {
-            match self.broker.intake.whereabouts(&client) {
+            match self.broker.intake.client_drain_state(&client) {
                 // The client is still disconnecting.
                 ClientDrainState::Here => {
                     remaining.away.push_back((now + DRAIN_CLIENT_RECONNECT_WAIT, client))
@@ -205,7 +210,7 @@ impl DrainDriver {
     fn review_offers(&self, remaining: &mut ClientsLeftToDrain, progress: &mut DrainProgress, now: Instant) {
         let (away, patience) =
             (&mut remaining.away, DRAIN_SESSION_OFFER_RETRY_DELAY + self.cluster.context.congestion_pause());
-        remaining.offered.retain(|(since, client)| match self.broker.intake.whereabouts(client) {
+        remaining.offered.retain(|(since, client)| match self.broker.intake.client_drain_state(client) {
             ClientDrainState::Moved => {
                 progress.sessions_moved += 1;
                 false

@@ -44,7 +44,9 @@ impl StartIdentity {
     ) -> Result<StartIdentity, StoreError> {
         let node = node.clone();
         match path {
-            None => Ok(StartIdentity { identity: StartIdentity::identity(node, None), dir: None }),
+            None => {
+                Ok(StartIdentity { identity: StartIdentity::next_stored_identity(node, None), dir: None })
+            }
             Some(path) => blocking(move || StartIdentity::from(path, node, is_default)).await,
         }
     }
@@ -57,12 +59,12 @@ impl StartIdentity {
             return Err(StoreError::OtherNode { path, owner, node });
         }
         let node = former.as_ref().map_or(node, |former| former.node.clone());
-        let identity = StartIdentity::identity(node, former);
+        let identity = StartIdentity::next_stored_identity(node, former);
         dir.save_identity(&identity)?;
         Ok(StartIdentity { identity, dir: Some(Arc::new(dir)) })
     }
 
-    fn identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
+    fn next_stored_identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
         let founded_ms = former.as_ref().and_then(|former| former.founded_ms);
         let is_last = former.as_ref().is_some_and(|former| former.is_last);
         let (departed, last_starts) =
@@ -150,7 +152,7 @@ impl IdentityWriter {
             is_founder: config.new_cluster,
             unsynced_on: crate::machine::boot_id().filter(|_| config.fsync != Fsync::Always),
         };
-        IdentityWriter { stop, task: spawn(book.keep(stopping)) }
+        IdentityWriter { stop, task: spawn(book.write_until_stopped(stopping)) }
     }
 
     /// Writes the data of a node that stops, and ends the task.
@@ -191,14 +193,14 @@ struct IdentityWriterState {
 
 impl IdentityWriterState {
     /// Runs the task. If its [`IdentityWriter`] is dropped, it ends without writing, like a crash.
-    async fn keep(mut self, mut stopping: oneshot::Receiver<FinalIdentityWrite>) {
+    async fn write_until_stopped(mut self, mut stopping: oneshot::Receiver<FinalIdentityWrite>) {
         loop {
             tokio::select! {
                 () = wakeups::sleep_to_aligned_tick(IDENTITY_CHANGE_CHECK_EVERY) => {}
-                () = self.cluster.transport.identity_changed() => {}
+                () = self.cluster.transport.wait_identity_file_outdated() => {}
                 asked = &mut stopping => {
                     if let Ok(last) = asked {
-                        let mut present = self.present();
+                        let mut present = self.current_identity();
                         present.last_run.is_running = false;
                         if last == FinalIdentityWrite::Incarnation {
                             present.has_left = self.is_founder && !present.peers.is_empty();
@@ -211,7 +213,7 @@ impl IdentityWriterState {
                     return;
                 }
             }
-            let present = self.present();
+            let present = self.current_identity();
             if present.incarnation != self.written.incarnation
                 || has_identity_changed(&self.written, &present)
             {
@@ -220,9 +222,9 @@ impl IdentityWriterState {
         }
     }
 
-    fn present(&self) -> StoredIdentity {
+    fn current_identity(&self) -> StoredIdentity {
         let (me, replicas) = (self.cluster.context.me(), &self.cluster.replicas);
-        let has_replica = replicas.replica_holder_of(&me).is_some() && !replicas.is_keeper_far();
+        let has_replica = replicas.replica_holder_of(&me).is_some() && !replicas.is_keeper_in_other_site();
         StoredIdentity {
             node: me.name,
             incarnation: me.incarnation,
@@ -230,7 +232,7 @@ impl IdentityWriterState {
             founded_ms: self.cluster.age.founded(),
             is_last: self.cluster.transport.is_last(),
             departed: self.cluster.sets.departed(),
-            last_starts: self.cluster.sets.last_starts(),
+            last_starts: self.cluster.sets.last_incarnations(),
             hints: self.cluster.transport.member_hints(),
             last_run: LastIncarnationState {
                 time_ms: clock::cluster_ms(),

@@ -288,10 +288,14 @@ impl Node {
             .map(|dir| (dir, identity_file::register_write_error_counter(&broker.context.metrics.registry)));
 
         let is_prompt = config.fsync == Fsync::Always;
-        broker.storage.let_qos0_wait(if is_prompt { Duration::ZERO } else { config.qos0_write_interval });
+        broker.storage.set_qos0_retained_save_delay(if is_prompt {
+            Duration::ZERO
+        } else {
+            config.qos0_write_interval
+        });
         let scope = if config.session_copies > 1 { ReplicaScope::Sessions } else { ReplicaScope::Wills };
         let configuration = ConfigApplier::new(config.clone(), authentication, broker.clone());
-        let downtime = cluster.transport.check_clock(scope == ReplicaScope::Sessions).await;
+        let downtime = cluster.transport.determine_downtime(scope == ReplicaScope::Sessions).await;
         let directory = dir.clone().map(|(dir, errors)| PersistenceDirectory {
             dir,
             fsync: config.fsync,
@@ -376,13 +380,13 @@ impl Node {
             spawn(inspector.record()),
             spawn(spread::run(broker.clone(), cluster.clone())),
             spawn(histories.clone().serve_subscribers()),
-            spawn(histories.follow_fastest_clock()),
+            spawn(histories.measure_peer_clock_leads()),
             spawn(paging::load_awaited_backlog_runs(broker.clone())),
             spawn(paging::dispatch_queue_jobs(broker.clone(), cluster.clone())),
             spawn(paging::dispatch_group_backlogs(broker.clone(), cluster.clone())),
             spawn({
                 let broker = broker.clone();
-                async move { broker.routing.remove_leftovers().await }
+                async move { broker.routing.run_leftover_route_cleanup().await }
             }),
         ];
         cluster.start(endpoint).await?;
@@ -396,16 +400,16 @@ impl Node {
                 &configuration.in_force().config,
             )
         });
-        cluster.transport.ready(|| cluster.sets.arriving_lanes()).await?;
+        cluster.transport.ready(|| cluster.sets.initial_sync_progress()).await?;
         configuration.catch_up().await;
-        cluster.replicas.await_serving().await;
-        cluster.decide_time();
+        cluster.replicas.await_recovery_and_replicas().await;
+        cluster.set_time_from_readings();
         broker.permissions.apply_users();
         configuration.catch_up().await;
         preflight::warn_of_likely_config_mistakes(&configuration.in_force().config, &broker);
         view.set_ready();
         record_own_node_event(&cluster, "ready for clients");
-        broker.tables.remember_queues();
+        broker.tables.replicate_declared_queues();
         tasks.push(spawn(edge::serve_edge_links(broker.clone(), own_topics)));
         bridges.start();
         bridges.ready().await;
@@ -465,7 +469,7 @@ impl Node {
         let files = self.view.tls_files.lock().with_listeners_read_again();
         self.tls.reload()?;
         *self.view.tls_files.lock() = files;
-        self.broker.permissions.replace_revoked(self.tls.revoked());
+        self.broker.permissions.enforce_revoked_certificates(self.tls.revoked());
         Ok(())
     }
 
@@ -549,22 +553,24 @@ impl Node {
     /// Stops the node: tells the other nodes and the clients, and ends all tasks.
     pub async fn stop(mut self) {
         record_own_node_event(&self.cluster, "stops");
-        self.say_goodbye(BrokerCloseReason::ShuttingDown).await;
-        self.hand_on(self.identity_writer.is_some()).await;
-        self.end_as_member().await;
+        self.announce_stop_and_disconnect(BrokerCloseReason::ShuttingDown).await;
+        self.hand_over_state_to_peers(self.identity_writer.is_some()).await;
+        self.stop_keeping_state().await;
     }
 
     /// Ends a node that has handed on what it has, and keeps its state.
-    async fn end_as_member(mut self) {
+    async fn stop_keeping_state(mut self) {
         if self.broker.delayed.len() == 0 {
-            self.broker.budgets.announce_if_empty();
+            self.broker.budgets.report_stop_if_no_backlog();
         }
         self.cluster.transport.stop_membership().await;
         // That has taken a moment, in which further sessions may have begun to move.
-        self.finish_moves(self.step_deadline()).await;
+        self.finish_moves_and_replicate(self.shutdown_step_deadline()).await;
         self.cluster
             .replicas
-            .await_fetches(self.identity_writer.as_ref().map(|_| self.step_deadline()))
+            .wait_until_peers_have_blocks(
+                self.identity_writer.as_ref().map(|_| self.shutdown_step_deadline()),
+            )
             .await;
         self.cluster.flush_wan_links().await;
         self.cluster.transport.close().await;
@@ -581,7 +587,7 @@ impl Node {
     /// Resolves when an HTTP request asks the node to leave its cluster. If the request asks for a drain first, it
     /// resolves after that. Then call [`Node::leave`].
     pub async fn asked_to_leave(&self) {
-        self.departure.leave_asked().await;
+        self.departure.wait_for_leave_request().await;
     }
 
     /// Leaves the cluster for good, and ends the node. The other nodes drop what they know of this node as soon as they
@@ -590,45 +596,46 @@ impl Node {
     /// earlier sessions may be only on a keeper that is away, and one that reaches none of the other members.
     pub async fn leave(mut self) {
         if self.departure.is_last() {
-            self.tell_not_leaving("all other nodes go as well").await;
+            self.report_leave_abandoned("all other nodes go as well").await;
             return self.stop().await;
         }
         if self.cluster.replicas.awaits_keeper() {
             tracing::warn!(
                 "the node stops and stays a member, so that messages wait for the sessions that exist only in its replica: bring the node with the replica back, then run `rumormq forget` for this node"
             );
-            self.tell_not_leaving("the node with the replica of its sessions is down or unreachable").await;
+            self.report_leave_abandoned("the node with the replica of its sessions is down or unreachable")
+                .await;
             return self.stop().await;
         }
         record_own_node_event(&self.cluster, "leaves the cluster permanently");
         self.cluster.replicas.note_leaving();
-        self.say_goodbye(BrokerCloseReason::Leaving).await;
+        self.announce_stop_and_disconnect(BrokerCloseReason::Leaving).await;
         // A drain promises that delayed messages go on, whatever `session_copies` says.
         let owes_delayed = self.broker.delayed.hold() && self.departure.is_draining();
         if let Some(saver) = self.saver.as_ref().filter(|_| owes_delayed) {
-            saver.replicate_all().await;
+            saver.enable_full_replication().await;
         }
-        self.hand_on(false).await;
+        self.hand_over_state_to_peers(false).await;
         if let Some(saver) = &self.saver {
-            if owes_delayed || self.cluster.replicas.must_hand_over() {
-                if self.cluster.replicas.is_keeper_far() {
+            if owes_delayed || self.cluster.replicas.needs_keeper_before_leaving() {
+                if self.cluster.replicas.is_keeper_in_other_site() {
                     saver.flush(&self.cluster, clock::now() + LEAVE_REPLICATION_TIMEOUT).await;
                 }
                 if self.cluster.replicas.replica_holder_of(&self.cluster.context.me()).is_none() {
                     tracing::warn!(
                         "no other node has taken what this one has, so it stops and stays a member: start it again, and have it leave when it reaches another one"
                     );
-                    self.tell_not_leaving("no other node has taken what it has").await;
-                    return self.end_as_member().await;
+                    self.report_leave_abandoned("no other node has taken what it has").await;
+                    return self.stop_keeping_state().await;
                 }
             }
             saver.end_replica().await;
         }
-        self.cluster.replicas.hand_over().await;
-        self.cluster.finish_work(self.step_deadline()).await;
-        self.cluster.replicas.await_fetches(None).await;
-        self.cluster.sets.share_losses(clock::now());
-        self.cluster.leave(self.step_deadline()).await;
+        self.cluster.replicas.hand_over_to_keeper().await;
+        self.cluster.flush_before_stop(self.shutdown_step_deadline()).await;
+        self.cluster.replicas.wait_until_peers_have_blocks(None).await;
+        self.cluster.sets.replicate_loss_report(clock::now());
+        self.cluster.leave(self.shutdown_step_deadline()).await;
         if let Some(saver) = self.saver.take() {
             saver.leave().await;
         }
@@ -642,7 +649,7 @@ impl Node {
     }
 
     /// Says that the node stays a member, and gives `rumormq leave` the time to read it.
-    async fn tell_not_leaving(&self, why: &str) {
+    async fn report_leave_abandoned(&self, why: &str) {
         record_own_node_event(
             &self.cluster,
             &format!("{}, because {why}", crate::admin::LeaveRequest::UNMET),
@@ -652,36 +659,36 @@ impl Node {
 
     /// Finishes the moves of sessions, and waits until all that this node has is in two places without it, if there are
     /// nodes for that. Unless the node `keeps_state`, it waits for as long as others fetch its backlogs.
-    async fn hand_on(&self, keeps_state: bool) {
+    async fn hand_over_state_to_peers(&self, keeps_state: bool) {
         let deadline = clock::now() + SHUTDOWN_HANDOVER_TIMEOUT;
-        self.finish_moves(deadline).await;
-        self.cluster.replicas.await_whole().await;
-        self.cluster.replicas.await_fetches(keeps_state.then_some(deadline)).await;
-        self.cluster.hand_on_orphans(deadline).await;
+        self.finish_moves_and_replicate(deadline).await;
+        self.cluster.replicas.await_peer_replicas_complete().await;
+        self.cluster.replicas.wait_until_peers_have_blocks(keeps_state.then_some(deadline)).await;
+        self.cluster.hand_over_ended_nodes_data(deadline).await;
         // Clients have connected to other nodes meanwhile, and the keeper may have begun to stop, too.
-        self.finish_moves(deadline).await;
+        self.finish_moves_and_replicate(deadline).await;
     }
 
     /// Returns the deadline for a step of the node's end that needs other nodes. A move takes about eight round trips.
-    fn step_deadline(&self) -> Instant {
+    fn shutdown_step_deadline(&self) -> Instant {
         clock::now()
             + (SHUTDOWN_DISCONNECT_TIMEOUT + 8 * self.cluster.context.round_trip())
                 .min(SHUTDOWN_HANDOVER_TIMEOUT)
     }
 
     /// Finishes the moves of sessions, and gives the keeper all changes, at most until `deadline`.
-    async fn finish_moves(&self, deadline: Instant) {
-        self.cluster.finish_work(self.step_deadline()).await;
+    async fn finish_moves_and_replicate(&self, deadline: Instant) {
+        self.cluster.flush_before_stop(self.shutdown_step_deadline()).await;
         if let Some(saver) = &self.saver {
             saver.flush(&self.cluster, deadline).await;
         }
     }
 
     /// Tells the other nodes not to wait for this one, disconnects the clients, and ends the sinks.
-    async fn say_goodbye(&mut self, why: BrokerCloseReason) {
-        self.departure.begin_end();
+    async fn announce_stop_and_disconnect(&mut self, why: BrokerCloseReason) {
+        self.departure.mark_shutting_down();
         self.audit.flush();
-        self.cluster.replicas.ask_for_all_topics();
+        self.cluster.replicas.route_all_while_awaiting_keeper();
         self.drain.abort();
         self.cluster.context.events.end();
         std::mem::take(&mut self.bridges).stop().await;

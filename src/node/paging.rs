@@ -42,7 +42,7 @@ pub(super) async fn dispatch_group_backlogs(broker: Arc<Broker>, cluster: Arc<Cl
             shared.with_backlogs(|it| due.extend(it.backlogs().map(|(share, _)| share.clone())));
         }
         for share in due {
-            if let Some(run) = broker.shares.give_backlog(&share, clock::now()) {
+            if let Some(run) = broker.shares.dispatch_backlog(&share, clock::now()) {
                 spawn_in(&mut loads, load_group_backlog_run(broker.clone(), share, run));
             }
             tokio::task::consume_budget().await;

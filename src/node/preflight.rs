@@ -29,7 +29,7 @@ pub fn unusable_files(config: &Config) -> Vec<StartError> {
 
 /// Reads the secrets and certificates of the sinks whose targets this node writes to.
 pub(super) fn check_sinks(config: &Config) -> Result<(), ConfigError> {
-    let mut own = config.sink.iter().filter(|sink| sink.is_reached_from(&config.site));
+    let mut own = config.sink.iter().filter(|sink| sink.is_written_directly_from(&config.site));
     own.try_for_each(sink::check_credentials_readable)
         .map_err(|reason| ConfigError::Value { origin: Origin::Field("sink"), reason })
 }
@@ -43,13 +43,13 @@ pub(super) fn warn_of_likely_config_mistakes(config: &Config, broker: &Broker) {
     broker.tables.for_each_added_user(|name, _| {
         added.insert(name.to_owned());
     });
-    if config.stores_membership()
+    if config.stores_name_and_cookie()
         && added.is_empty()
         && config.password_file.as_ref().is_some_and(|it| it.is_empty())
     {
         tracing::info!("the cluster has no users yet: `rumormq users add NAME` lets a client log in");
     }
-    for advice in config.doubts_beside(&added) {
+    for advice in config.warnings_with_added_users(&added) {
         tracing::warn!("{advice}");
     }
 }

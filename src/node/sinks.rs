@@ -57,9 +57,9 @@ pub(super) async fn cluster_sinks_view(mut view: SinksView, cluster: &Cluster) -
         view.sinks.extend(part.sinks);
         view.rules.extend(part.rules);
     }
-    view.sinks.thin_sort_by(|one, other| one.name.cmp(&other.name));
+    view.sinks.small_code_sort_by(|one, other| one.name.cmp(&other.name));
     view.sinks.dedup_by(|part, sum| part.name == sum.name && accumulate_sink_view(sum, std::mem::take(part)));
-    view.rules.thin_sort_by(|one, other| one.name.cmp(&other.name));
+    view.rules.small_code_sort_by(|one, other| one.name.cmp(&other.name));
     view.rules.dedup_by(|part, sum| part.name == sum.name && accumulate_rule_view(sum, part));
     view
 }

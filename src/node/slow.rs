@@ -28,7 +28,8 @@ pub(super) fn list(broker: &Broker, node: &str, query: &SlowQuery) -> SlowSubscr
     let mut clients: Vec<_> = late.keys().filter_map(|id| broker.sessions.find(id)).collect();
     clients.extend(broker.sessions.awake().filter(|client| !late.contains_key(client.id())));
     for client in clients {
-        let (lag, late) = (if client.is_asleep() { None } else { client.lag(now) }, late.remove(client.id()));
+        let (lag, late) =
+            (if client.is_packed_offline() { None } else { client.lag(now) }, late.remove(client.id()));
         if lag.as_ref().is_none_or(|lag| lag.waiting < threshold) && late.is_none() {
             continue;
         }

@@ -86,7 +86,7 @@ impl<Q: Clone + PartialEq, C: NamedEntry> SortedPaginationCache<Q, C> {
         // A reader who begins the list wants to see new entries.
         if let (Some(window), Some(after)) = (self.window.lock().clone(), after)
             && window.query == *query
-            && window.goes_on_behind(after)
+            && window.covers_entries_after(after)
         {
             return window;
         }
@@ -100,7 +100,7 @@ impl<Q: Clone + PartialEq, C: NamedEntry> SortedPaginationCache<Q, C> {
 }
 
 impl<Q, C: NamedEntry> PaginationWindow<Q, C> {
-    fn goes_on_behind(&self, after: &str) -> bool {
+    fn covers_entries_after(&self, after: &str) -> bool {
         let begins = self.after.as_deref().is_none_or(|begin| begin <= after);
         begins && (!self.more || self.entries.last().is_some_and(|last| after < last.name()))
     }

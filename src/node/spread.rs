@@ -46,7 +46,7 @@ pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
 fn is_ready_to_rebalance(broker: &Broker, cluster: &Cluster) -> bool {
     may_offer_sessions(broker, cluster)
         && cluster.replicas.is_whole()
-        && !cluster.sets.has_returning()
+        && !cluster.sets.has_just_restarted_member()
         && cluster.readers.is_empty()
 }
 
@@ -55,7 +55,7 @@ fn may_offer_sessions(broker: &Broker, cluster: &Cluster) -> bool {
 }
 
 fn is_client_offline(broker: &Broker, client: &Client) -> bool {
-    broker.intake.whereabouts(client) == ClientDrainState::Offline
+    broker.intake.client_drain_state(client) == ClientDrainState::Offline
 }
 
 /// Offers the other nodes of the site their shares, in passes, until one moves no session.

@@ -53,7 +53,7 @@ fn for_each_tls_file(config: &Config, mut add: impl FnMut(String, Option<&Path>,
             ("tls_client_ca_file", files.client_ca, Counts::NewConnections),
             ("tls_client_crl_file", files.client_crl, Counts::Now),
         ] {
-            let key = match table.filter(|table| table.own_text(name).is_some()) {
+            let key = match table.filter(|table| table.override_text(name).is_some()) {
                 Some(table) => format!("[[listener]] {} {name}", table.name),
                 None => format!("[tls] {name}"),
             };
@@ -105,7 +105,7 @@ impl TlsFilesInUse {
         let certificates = has_certificates.then(|| files::certificates(path, "").ok()).flatten();
         let mut expiries: Vec<CertificateExpiry> =
             certificates.iter().flatten().filter_map(certificate::expiry).collect();
-        expiries.thin_sort_by_key(|expiry| expiry.at);
+        expiries.small_code_sort_by_key(|expiry| expiry.at);
         expiries.truncate(CERT_EXPIRIES_PER_FILE_MAX);
         self.0.push(TlsFileInUse { key, path: path.to_owned(), counts, digest, expiries });
     }

@@ -98,7 +98,7 @@ impl NodeApiBackend {
     }
 
     /// Notes which node has a replica of these clients' sessions.
-    fn note_replicas(&self, clients: &mut [ClientView]) {
+    fn fill_in_replica_nodes(&self, clients: &mut [ClientView]) {
         let replica = self.cluster.replicas.replica_holder_of(&self.cluster.context.me());
         for client in clients.iter_mut().filter(|client| client.session_expiry_secs > 0) {
             client.copy.clone_from(&replica);
@@ -139,7 +139,7 @@ impl NodeView for NodeApiBackend {
             view.copy = self.cluster.replicas.replica_holder_of(incarnation_id);
         }
         members.extend(self.cluster.sets.missing_members().iter().map(member_view_without_state));
-        members.thin_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
+        members.small_code_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
         ClusterView {
             node: me.name.to_string(),
             incarnation: me.incarnation.0,
@@ -165,7 +165,7 @@ impl NodeView for NodeApiBackend {
         let me = self.cluster.context.me().name;
         let matching = self.broker.router.matching_filters(topic);
         let indices = matching.iter().flat_map(|matching| matching.peers.iter());
-        let (live, gone) = self.cluster.sets.incarnations_by_presence(indices);
+        let (live, gone) = self.cluster.sets.live_and_down_incarnations(indices);
         let names = |matching: &MatchingFilter,
                      among: &BTreeMap<PeerIndex, IncarnationId>|
          -> BTreeSet<String> {
@@ -185,8 +185,8 @@ impl NodeView for NodeApiBackend {
             }
         }
         matches.extend(self.matching_shares(topic, &me));
-        matches.thin_sort();
-        away.thin_sort();
+        matches.small_code_sort();
+        away.small_code_sort();
         MatchView { topic: topic.as_str().to_owned(), matches, away }
     }
 
@@ -237,13 +237,13 @@ impl NodeView for NodeApiBackend {
 
     fn clients(&self, query: &ClientsQuery) -> ClientsPage {
         let mut page = clients::list(&self.broker, &self.client_pages, &self.name(), query);
-        self.note_replicas(&mut page.clients);
+        self.fill_in_replica_nodes(&mut page.clients);
         page
     }
 
     fn client(&self, id: &str) -> Option<ClientView> {
         let mut client = clients::find(&self.broker, &self.name(), id);
-        self.note_replicas(client.as_mut_slice());
+        self.fill_in_replica_nodes(client.as_mut_slice());
         client
     }
 
@@ -281,7 +281,7 @@ impl NodeView for NodeApiBackend {
     }
 
     fn add_user(&self, name: &str, verifiers: Vec<String>) -> Result<(), UserRefused> {
-        self.broker.permissions.require_passwords()?;
+        self.broker.permissions.check_password_login_enabled()?;
         self.broker.tables.add_user(name, verifiers)?;
         self.broker.permissions.apply_users();
         Ok(())
@@ -305,7 +305,7 @@ impl NodeView for NodeApiBackend {
     }
 
     fn enforce_access(&self, watermark: &AccessWatermark) -> bool {
-        let has_all = self.cluster.sets.has_access_up_to(watermark);
+        let has_all = self.cluster.sets.has_access_changes_up_to(watermark);
         self.broker.permissions.apply_users();
         self.broker.permissions.enforce_bans();
         self.broker.subscriptions.apply_user_rights();
@@ -406,8 +406,8 @@ impl NodeView for NodeApiBackend {
     }
 
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused> {
-        let needs_another =
-            request.drain && !self.departure.is_draining() || self.cluster.replicas.must_hand_over();
+        let needs_another = request.drain && !self.departure.is_draining()
+            || self.cluster.replicas.needs_keeper_before_leaving();
         // The last node would delete the only place of acknowledged messages.
         let has_messages = || self.backlogs(1).backlogs.iter().any(|it| it.messages > 0);
         if (needs_another || has_messages()) && self.cluster.handovers.drain_targets().is_empty() {
@@ -423,7 +423,7 @@ impl NodeView for NodeApiBackend {
 
     fn forget(&self, node: &str) -> Result<Later<()>, ForgetRefused> {
         let name = NodeName::parse(node).map_err(|_| ForgetRefused::Unknown)?;
-        if self.cluster.sets.member_answers(&name).ok_or(ForgetRefused::Unknown)? {
+        if self.cluster.sets.is_member_responsive(&name).ok_or(ForgetRefused::Unknown)? {
             return Err(ForgetRefused::Answers);
         }
         tracing::info!(member = %name, "the operator has the member forgotten");
@@ -486,7 +486,7 @@ impl NodeApiBackend {
     fn matching_shares(&self, topic: Topic<'_>, me: &NodeName) -> Vec<RouteView> {
         let matching = self.broker.router.matching_shares(topic);
         let indices = matching.iter().flat_map(|share| share.peers.iter().map(|peer| peer.peer));
-        let incarnation_ids = self.cluster.sets.incarnations_by_presence(indices).0;
+        let incarnation_ids = self.cluster.sets.live_and_down_incarnations(indices).0;
         let shown = matching.into_iter().filter_map(|share| {
             let visible = share.peers.iter().filter_map(|peer| {
                 let incarnation_id = incarnation_ids.get(&peer.peer)?;

@@ -62,12 +62,12 @@ impl HeavyHitters {
         let found = self.table.find(hash, |&at| *self.counters[at].text == *text).copied();
         let at = match found {
             Some(at) => at,
-            None if self.counters.len() < self.capacity => self.enter(text, hash),
+            None if self.counters.len() < self.capacity => self.insert_counter(text, hash),
             None => self.replace_lightest(text, hash),
         };
         let counter = &mut self.counters[at];
         counter.weight = counter.weight.saturating_add(weight);
-        self.sink(self.counters[at].at);
+        self.sift_down(self.counters[at].at);
     }
 
     /// Returns the total weight of all texts.
@@ -76,7 +76,7 @@ impl HeavyHitters {
     }
 
     /// Returns the most that a text can weigh if it is not in the list.
-    pub fn unlisted_max(&self) -> u64 {
+    pub fn unlisted_weight_max(&self) -> u64 {
         match self.counters.len() < self.capacity {
             true => 0,
             false => self.heap.first().map_or(0, |&at| self.counters[at].weight),
@@ -95,13 +95,13 @@ impl HeavyHitters {
         hitters
     }
 
-    fn enter(&mut self, text: &str, hash: u64) -> usize {
+    fn insert_counter(&mut self, text: &str, hash: u64) -> usize {
         let at = self.counters.len();
         self.counters.push(HeavyHitterCounter { text: text.into(), hash, weight: 0, error: 0, at });
         self.heap.push(at);
         let hash_of = |&at: &usize| self.counters[at].hash;
         self.table.insert_unique(hash, at, hash_of);
-        self.rise(at);
+        self.sift_up(at);
         at
     }
 
@@ -128,14 +128,14 @@ impl HeavyHitters {
         self.counters[self.heap[other]].at = other;
     }
 
-    fn rise(&mut self, mut place: usize) {
+    fn sift_up(&mut self, mut place: usize) {
         while place > 0 && self.weight_at(place) < self.weight_at((place - 1) / 2) {
             self.swap(place, (place - 1) / 2);
             place = (place - 1) / 2;
         }
     }
 
-    fn sink(&mut self, mut place: usize) {
+    fn sift_down(&mut self, mut place: usize) {
         loop {
             let children =
                 [2 * place + 1, 2 * place + 2].into_iter().filter(|child| *child < self.heap.len());
@@ -171,7 +171,7 @@ mod tests {
                 heavy.add(&text, weight);
                 *exact.entry(text).or_insert(0) += weight;
             }
-            let (total, unlisted_max) = (heavy.total(), heavy.unlisted_max());
+            let (total, unlisted_max) = (heavy.total(), heavy.unlisted_weight_max());
             prop_assert_eq!(total, exact.values().sum::<u64>());
             let bound = total / capacity as u64;
             let hitters = heavy.into_hitters();
@@ -195,7 +195,7 @@ mod tests {
         [("a", 1), ("b", 5), ("a", 2), ("c", 5)]
             .into_iter()
             .for_each(|(text, weight)| heavy.add(text, weight));
-        assert_eq!((heavy.total(), heavy.unlisted_max()), (13, 3));
+        assert_eq!((heavy.total(), heavy.unlisted_weight_max()), (13, 3));
         let hitters: Vec<_> = heavy
             .into_hitters()
             .into_iter()

@@ -84,13 +84,13 @@ impl SlowSubscribers {
     /// Returns the clients that were late in the last minutes, in no order.
     pub fn late(&self, now: Instant) -> Vec<(Box<str>, LateAcks)> {
         let list = self.list.lock();
-        let lately = list.clients.iter().filter(|(_, late)| late.is_lately(now));
+        let lately = list.clients.iter().filter(|(_, late)| late.has_recent_late_ack(now));
         lately.map(|(client, late)| (client.clone(), late.clone())).collect()
     }
 }
 
 impl LateAcks {
-    fn is_lately(&self, now: Instant) -> bool {
+    fn has_recent_late_ack(&self, now: Instant) -> bool {
         now.saturating_duration_since(self.last) < SLOW_CLIENT_ENTRY_TTL
     }
 }
@@ -98,7 +98,7 @@ impl LateAcks {
 impl SlowClientList {
     fn note(&mut self, client: &str, topic: &str, took: Duration, now: Instant) {
         if let Some(late) = self.clients.get_mut(client) {
-            if !late.is_lately(now) {
+            if !late.has_recent_late_ack(now) {
                 *late =
                     LateAcks { since: now, last: now, worst: Duration::ZERO, topic: "".into(), messages: 0 };
             }
@@ -123,7 +123,7 @@ impl SlowClientList {
         if took <= self.floor && self.floor_until.is_some_and(|until| now < until) {
             return false;
         }
-        self.clients.retain(|_, late| late.is_lately(now));
+        self.clients.retain(|_, late| late.has_recent_late_ack(now));
         if self.clients.len() >= SLOW_CLIENTS_MAX {
             let fastest = self.clients.iter().min_by_key(|(_, late)| late.worst);
             let Some((client, worst)) = fastest.map(|(client, late)| (client.clone(), late.worst)) else {

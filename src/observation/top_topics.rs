@@ -101,7 +101,7 @@ impl TopTopics {
         self.on.store(!counts.is_empty(), Ordering::Relaxed);
         drop(counts);
         let ranking = |heavy: HeavyHitters| {
-            let (total, unlisted_max) = (heavy.total(), heavy.unlisted_max());
+            let (total, unlisted_max) = (heavy.total(), heavy.unlisted_weight_max());
             TopicRanking { topics: heavy.into_hitters(), total, unlisted_max }
         };
         let time = now.saturating_duration_since(count.begun);

@@ -96,7 +96,7 @@ impl<S: SubscriberKey> FilterEntry<S> {
     }
 
     /// Returns the receivers in a form that needs no entry, if they have one.
-    fn simplified(&self) -> Option<FilterReceivers> {
+    fn compact_receivers(&self) -> Option<FilterReceivers> {
         match self.peers[..] {
             _ if !self.locals.is_empty() || self.groups.is_some() => None,
             [] => Some(FilterReceivers::None),
@@ -106,7 +106,7 @@ impl<S: SubscriberKey> FilterEntry<S> {
     }
 
     /// Returns whether the filter has subscribers or peers in addition to the members of groups.
-    pub(super) fn has_plain(&self) -> bool {
+    pub(super) fn has_non_shared_receivers(&self) -> bool {
         !self.locals.is_empty() || !self.peers.is_empty()
     }
 }
@@ -311,8 +311,9 @@ impl<S: SubscriberKey> FilterTrie<S> {
         };
         let result = change(&mut entry);
         // There are no more entries than nodes, whose index has the same size.
-        let after =
-            entry.simplified().unwrap_or_else(|| FilterReceivers::Entry(self.entries.insert(entry) as u32));
+        let after = entry
+            .compact_receivers()
+            .unwrap_or_else(|| FilterReceivers::Entry(self.entries.insert(entry) as u32));
         self.tree[id].receivers = after;
         self.filters += usize::from(after != FilterReceivers::None);
         self.filters -= usize::from(before != FilterReceivers::None);

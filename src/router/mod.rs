@@ -78,7 +78,7 @@ impl MatchOptions {
     pub const UNCORRECTED: u64 = u64::MAX;
 
     /// Notes that the subscriber needs no corrections for the changes up to this one.
-    pub fn skip_changes(&mut self, through: u64) {
+    pub fn skip_corrections_through(&mut self, through: u64) {
         self.corrected_after = self.corrected_after.max(through);
     }
 }
@@ -318,21 +318,21 @@ impl<S: SubscriberKey> Router<S> {
             .1
             .store(filters().filter(|it| it.as_str().starts_with('$')).count(), Ordering::Release);
         *rules = set;
-        self.outdate_matches();
+        self.invalidate_cached_matches();
     }
 
     /// Replaces the queues that matches name, each given by its filter and its group.
     pub fn replace_queues(&self, queues: Vec<(TopicFilter, SubscriptionFilter)>) {
         self.has_queues.store(!queues.is_empty(), Ordering::Release);
         *self.queues.write() = queues.into();
-        self.outdate_matches();
+        self.invalidate_cached_matches();
     }
 
     /// Replaces the histories that matches name.
     pub fn replace_histories(&self, histories: Arc<[Arc<History>]>) {
         self.has_histories.store(!histories.is_empty(), Ordering::Release);
         *self.histories.write() = histories;
-        self.outdate_matches();
+        self.invalidate_cached_matches();
     }
 
     /// Returns the declared histories.
@@ -345,7 +345,7 @@ impl<S: SubscriberKey> Router<S> {
         self.histories.read().iter().find(|it| it.config.name == name).cloned()
     }
 
-    fn outdate_matches(&self) {
+    fn invalidate_cached_matches(&self) {
         self.stamps.raise(self.locate(&TopicFilter::everything()).prefix);
     }
 
@@ -358,7 +358,7 @@ impl<S: SubscriberKey> Router<S> {
     ) -> bool {
         let answer = self.change(filter, change);
         if name.is_of_queues() {
-            self.outdate_matches();
+            self.invalidate_cached_matches();
         }
         answer
     }
@@ -368,7 +368,7 @@ impl<S: SubscriberKey> Router<S> {
         let prefixes = Prefixes::of_topic(&self.hasher, topic);
         let mut matching = Vec::new();
         self.visit_matching(topic, &prefixes, |trie, node, entry| {
-            if entry.has_plain() {
+            if entry.has_non_shared_receivers() {
                 matching.push(MatchingFilter::new(trie.filter(node), entry));
             }
         });

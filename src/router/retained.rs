@@ -84,7 +84,7 @@ impl<M> RetainedTrie<M> {
 
     /// Removes the message at this position and returns it.
     pub fn remove_at(&mut self, place: RetainedSlot) -> Option<M> {
-        if !self.is_there(place) {
+        if !self.is_slot_valid(place) {
             return None;
         }
         let message = self.tree[place.node].message.take()?;
@@ -102,12 +102,12 @@ impl<M> RetainedTrie<M> {
 
     /// Returns the message at this position, if it is still there.
     pub fn at(&self, place: RetainedSlot) -> Option<&M> {
-        self.tree[place.node].message.as_ref().filter(|_| self.is_there(place))
+        self.tree[place.node].message.as_ref().filter(|_| self.is_slot_valid(place))
     }
 
     /// Like [`at`](Retained::at), for changing the message.
     pub fn at_mut(&mut self, place: RetainedSlot) -> Option<&mut M> {
-        if self.is_there(place) { self.tree[place.node].message.as_mut() } else { None }
+        if self.is_slot_valid(place) { self.tree[place.node].message.as_mut() } else { None }
     }
 
     /// Returns the topic's message.
@@ -129,7 +129,7 @@ impl<M> RetainedTrie<M> {
         RetainedSlot { node, born: self.tree[node].born }
     }
 
-    fn is_there(&self, place: RetainedSlot) -> bool {
+    fn is_slot_valid(&self, place: RetainedSlot) -> bool {
         self.tree[place.node].born == place.born
     }
 

@@ -38,7 +38,7 @@ impl Statement {
             return Ok(());
         }
         let Some(array) = self.outer.checked_sub(1) else { return take(message.id, message.row()?) };
-        let items = match message.decoded(&self.columns[array].expr)? {
+        let items = match message.evaluate_decoding_json(&self.columns[array].expr)? {
             Value::Array(items) => items,
             Value::Null => return Ok(()),
             other => return Err(other.is_no("an array after FOREACH")),
@@ -73,7 +73,7 @@ impl RowScope<'_, '_> {
 
     /// Returns the fields. Those of `object.*` give way to all others, so a payload cannot replace `clientid`.
     fn row(&self) -> Result<ObjectFields, RuleFailure> {
-        let (mut spread, mut row) = (self.spread_fields()?, ObjectFields::new());
+        let (mut spread, mut row) = (self.wildcard_fields()?, ObjectFields::new());
         for (index, column) in self.statement.columns.iter().enumerate().skip(self.statement.outer) {
             if let [name, below @ ..] = &column.path[..] {
                 if let Some(object) = spread.get(name).filter(|_| !below.is_empty()) {
@@ -93,10 +93,10 @@ impl RowScope<'_, '_> {
     }
 
     /// Returns the fields of all `object.*`. Of two with one name, the later one counts.
-    fn spread_fields(&self) -> Result<ObjectFields, RuleFailure> {
+    fn wildcard_fields(&self) -> Result<ObjectFields, RuleFailure> {
         let mut fields = ObjectFields::new();
         for column in self.statement.columns.iter().filter(|column| column.is_spread()) {
-            match self.decoded(&column.expr)? {
+            match self.evaluate_decoding_json(&column.expr)? {
                 Value::Object(object) => fields.append(&mut Arc::unwrap_or_clone(object)),
                 Value::Null => {}
                 other => return Err(other.is_no("an object before .*")),
@@ -128,7 +128,9 @@ impl RowScope<'_, '_> {
             Expr::Item => Ok(self.item.clone()),
             Expr::Path(root, steps) if steps.is_empty() => self.evaluate(root),
             Expr::Path(root, steps) => {
-                steps.iter().try_fold(self.decoded(root)?, |value, step| self.step(&value, step))
+                steps.iter().try_fold(self.evaluate_decoding_json(root)?, |value, step| {
+                    self.apply_path_step(&value, step)
+                })
             }
             Expr::Array(elements) => elements.iter().map(|element| self.evaluate(element)).collect(),
             Expr::Not(operand) => Ok(truth(&self.evaluate(operand)?)?.map(|truth| !truth).into()),
@@ -157,7 +159,7 @@ impl RowScope<'_, '_> {
     }
 
     /// Returns the value of an expression that a path enters. A text is read as JSON.
-    fn decoded(&self, expr: &Expr) -> Evaluated {
+    fn evaluate_decoding_json(&self, expr: &Expr) -> Evaluated {
         match expr {
             Expr::Column(index) if is_payload(&self.statement.columns[*index].expr) => {
                 self.input.json().cloned()
@@ -167,7 +169,7 @@ impl RowScope<'_, '_> {
         }
     }
 
-    fn step(&self, value: &Value, step: &FieldPathStep) -> Evaluated {
+    fn apply_path_step(&self, value: &Value, step: &FieldPathStep) -> Evaluated {
         let found = match (functions::decode_if_json_string(value), step) {
             (Value::Object(fields), FieldPathStep::Key(key)) => fields.get(key).cloned(),
             (Value::Array(elements), FieldPathStep::Range(from, to)) => {
@@ -203,7 +205,7 @@ impl RowScope<'_, '_> {
 
     fn chain(&self, first: &Expr, rest: &[(SqlOperator, Expr)]) -> Evaluated {
         rest.iter().try_fold(self.evaluate(first)?, |left, (operator, right)| {
-            match operator.is_decided_by(&left) {
+            match operator.is_short_circuited_by(&left) {
                 true => Ok(left),
                 false => operator.apply(&left, &self.evaluate(right)?),
             }

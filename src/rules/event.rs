@@ -54,7 +54,7 @@ impl RuleEvent {
     }
 
     /// Returns the topic in FROM as newer versions of EMQX write it.
-    pub(super) fn newer_topic(self) -> String {
+    pub(super) fn newer_emqx_topic(self) -> String {
         match self {
             RuleEvent::DeliveryDropped => "$events/message/delivery_dropped".to_owned(),
             other => other.names().1.replace('_', "/"),

@@ -36,11 +36,11 @@ impl Statement {
     /// publishes to `$delayed/` are known to lose that prefix.
     pub fn futility(&self, sql: &str, delays: bool) -> Option<SqlStatementError> {
         let SqlErrorAtOffset(at, cause) =
-            self.unseen_source(delays).or_else(|| SqlStaticAnalyzer::of(self).err())?;
+            self.unreachable_source_error(delays).or_else(|| SqlStaticAnalyzer::of(self).err())?;
         Some(SqlErrorAtOffset(at, format!("no message can give a row, because {cause}")).within(sql))
     }
 
-    fn unseen_source(&self, delays: bool) -> Option<SqlErrorAtOffset> {
+    fn unreachable_source_error(&self, delays: bool) -> Option<SqlErrorAtOffset> {
         let causes: Vec<_> = self
             .filters
             .iter()
@@ -79,7 +79,7 @@ impl SqlStaticAnalyzer {
             expansion_left: Cell::new(FUNCTION_EXPANSION_BYTES_MAX),
         };
         for column in &statement.columns {
-            forecast.columns.push(forecast.outlook(&column.expr));
+            forecast.columns.push(forecast.possible_values_of(&column.expr));
         }
         let Statement { condition, incase, places, outer, columns, .. } = statement;
         forecast
@@ -108,7 +108,10 @@ impl SqlStaticAnalyzer {
     }
 
     fn check_condition(&self, keyword: &str, condition: Option<&Expr>) -> Result<(), String> {
-        match condition.map_or(Ok(ANY_SQL_VALUE), |condition| self.outlook(condition)).map(|it| it.kinds()) {
+        match condition
+            .map_or(Ok(ANY_SQL_VALUE), |condition| self.possible_values_of(condition))
+            .map(|it| it.kinds())
+        {
             Ok([true, ..]) => Ok(()),
             Ok([_, false, _, true]) => {
                 Err(format!("the condition of {keyword} is neither true nor false: compare it with a value"))
@@ -129,29 +132,31 @@ impl SqlStaticAnalyzer {
         }
     }
 
-    fn outlook(&self, expr: &Expr) -> ForecastResult {
+    fn possible_values_of(&self, expr: &Expr) -> ForecastResult {
         match expr {
             Expr::Constant(value) => Ok(PossibleValues::Only(value.clone())),
             Expr::Field(name) if !RuleEvent::TRUTH_FIELDS.contains(name) => Ok(ANY_NON_BOOLEAN),
             Expr::Field(_) | Expr::Name(..) | Expr::Item | Expr::Columns(_) => Ok(ANY_SQL_VALUE),
             Expr::Column(index) => self.columns[*index].clone(),
             Expr::Path(root, steps) => {
-                self.outlook(root).map(|root| if steps.is_empty() { root } else { ANY_SQL_VALUE })
+                self.possible_values_of(root).map(|root| if steps.is_empty() { root } else { ANY_SQL_VALUE })
             }
             Expr::Array(elements) => Ok(values_if_all_constant(&self.all(elements)?)
                 .map_or(ANY_NON_BOOLEAN, |values| PossibleValues::of(values.into_iter().collect()))),
             Expr::Not(operand) => {
                 let negated =
                     |value: Value| Ok(PossibleValues::Only(truth(&value)?.map(|truth| !truth).into()));
-                union_of_possible_values(self.outlook(operand)?.samples().into_iter().map(negated))
+                union_of_possible_values(self.possible_values_of(operand)?.samples().into_iter().map(negated))
             }
             Expr::Chain(first, rest) => {
-                rest.iter().try_fold(self.outlook(first)?, |left, (operator, right)| {
-                    analyze_operator(*operator, &left, &self.outlook(right))
+                rest.iter().try_fold(self.possible_values_of(first)?, |left, (operator, right)| {
+                    analyze_operator(*operator, &left, &self.possible_values_of(right))
                 })
             }
-            Expr::In(operand, list) => self.is_in(&self.outlook(operand)?, list),
-            Expr::Case { subject, branches, otherwise } => self.case(subject.as_deref(), branches, otherwise),
+            Expr::In(operand, list) => self.analyze_in_list(&self.possible_values_of(operand)?, list),
+            Expr::Case { subject, branches, otherwise } => {
+                self.analyze_case(subject.as_deref(), branches, otherwise)
+            }
             Expr::Call(function, arguments, regex, _) => {
                 self.call(function, &self.all(arguments)?, regex.as_ref())
             }
@@ -159,10 +164,10 @@ impl SqlStaticAnalyzer {
     }
 
     fn all(&self, list: &[Expr]) -> Result<Vec<PossibleValues>, RuleFailure> {
-        list.iter().map(|expr| self.outlook(expr)).collect()
+        list.iter().map(|expr| self.possible_values_of(expr)).collect()
     }
 
-    fn is_in(&self, operand: &PossibleValues, list: &[Expr]) -> ForecastResult {
+    fn analyze_in_list(&self, operand: &PossibleValues, list: &[Expr]) -> ForecastResult {
         let PossibleValues::Only(value) = operand else { return Ok(BOOLEAN_OR_NULL) };
         if value.is_null() {
             return Ok(operand.clone());
@@ -173,19 +178,26 @@ impl SqlStaticAnalyzer {
         Ok(PossibleValues::Only(list.iter().any(|element| are_equal(value, element)).into()))
     }
 
-    fn case(&self, subject: Option<&Expr>, branches: &[(Expr, Expr)], otherwise: &Expr) -> ForecastResult {
-        let subject = subject.map(|subject| self.outlook(subject)).transpose()?;
+    fn analyze_case(
+        &self,
+        subject: Option<&Expr>,
+        branches: &[(Expr, Expr)],
+        otherwise: &Expr,
+    ) -> ForecastResult {
+        let subject = subject.map(|subject| self.possible_values_of(subject)).transpose()?;
         let mut reachable = Vec::new();
         for (when, then) in branches {
-            let when = self.outlook(when);
+            let when = self.possible_values_of(when);
             let chosen = subject
                 .as_ref()
                 .map_or(when.clone(), |subject| analyze_operator(SqlOperator::Equal, subject, &when));
             match chosen.map(|chosen| chosen.kinds()) {
                 Ok([true, false, false, _]) => {
-                    return union_of_possible_values(reachable.into_iter().chain([self.outlook(then)]));
+                    return union_of_possible_values(
+                        reachable.into_iter().chain([self.possible_values_of(then)]),
+                    );
                 }
-                Ok([true, ..]) => reachable.push(self.outlook(then)),
+                Ok([true, ..]) => reachable.push(self.possible_values_of(then)),
                 // With a subject that is null, the branches are not looked at.
                 Err(failure) if subject.is_none() => {
                     return union_of_possible_values(reachable.into_iter().chain([Err(failure)]));
@@ -193,7 +205,7 @@ impl SqlStaticAnalyzer {
                 _ => {}
             }
         }
-        union_of_possible_values(reachable.into_iter().chain([self.outlook(otherwise)]))
+        union_of_possible_values(reachable.into_iter().chain([self.possible_values_of(otherwise)]))
     }
 
     fn call(
@@ -229,7 +241,7 @@ impl SqlStaticAnalyzer {
 
 fn analyze_operator(operator: SqlOperator, left: &PossibleValues, right: &ForecastResult) -> ForecastResult {
     if matches!(operator, SqlOperator::And | SqlOperator::Or) {
-        let with = |left: Value| match operator.is_decided_by(&left) {
+        let with = |left: Value| match operator.is_short_circuited_by(&left) {
             true => Ok(PossibleValues::Only(left)),
             false => union_of_possible_values(
                 right.clone()?.samples().iter().map(|it| operator.apply(&left, it).map(PossibleValues::Only)),

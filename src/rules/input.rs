@@ -54,7 +54,7 @@ impl<'a> RuleInput<'a> {
     }
 
     /// Returns the birth of the Sparkplug device that the message is from or for.
-    pub(super) fn birth(&self) -> Option<Arc<SparkplugBirth>> {
+    pub(super) fn sparkplug_birth(&self) -> Option<Arc<SparkplugBirth>> {
         let mark = ["User-Property", BIRTH_ID_USER_PROPERTY].into_iter().try_fold(
             self.field("pub_props"),
             |value, key| match value {

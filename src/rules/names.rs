@@ -46,8 +46,9 @@ impl NamesInScope<'_> {
         };
         if let Expr::Name(at, name, is_quoted) = root {
             let at = *at;
-            *root =
-                self.find(name, steps).ok_or_else(|| SqlErrorAtOffset(at, self.unknown(name, *is_quoted)))?;
+            *root = self
+                .find(name, steps)
+                .ok_or_else(|| SqlErrorAtOffset(at, self.unknown_name_message(name, *is_quoted)))?;
             if self.depth_of(root) >= EXPRESSION_DEPTH_MAX {
                 return Err(SqlErrorAtOffset(
                     at,
@@ -82,7 +83,7 @@ impl NamesInScope<'_> {
         field.or_else(|| aliases().next().map(|_| Expr::Columns(aliases().map(|(index, _)| index).collect())))
     }
 
-    fn unknown(&self, name: &str, is_quoted: bool) -> String {
+    fn unknown_name_message(&self, name: &str, is_quoted: bool) -> String {
         if is_quoted {
             return format!("there is no field {name:?}: for a string, write '{name}' in single quotes");
         }

@@ -27,7 +27,7 @@ pub(super) enum SqlOperator {
 
 impl SqlOperator {
     /// Returns whether this left operand decides the result.
-    pub fn is_decided_by(self, left: &Value) -> bool {
+    pub fn is_short_circuited_by(self, left: &Value) -> bool {
         matches!((self, left), (SqlOperator::Or, Value::Bool(true)) | (SqlOperator::And, Value::Bool(false)))
     }
 

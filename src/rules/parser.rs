@@ -48,21 +48,21 @@ type ParseResult<T> = Result<T, SqlErrorAtOffset>;
 pub(super) fn parse(sql: &str) -> ParseResult<Statement> {
     let mut parser = SqlParser { tokens: tokens(sql)?, next: 0, depth: 0 };
     let mut statement = Statement::default();
-    if parser.takes("foreach") {
+    if parser.consume_token("foreach") {
         parser.foreach(&mut statement)?;
-    } else if parser.takes("select") {
+    } else if parser.consume_token("select") {
         statement.columns = parser.columns(false)?;
     } else {
         return Err(parser.expected("SELECT or FOREACH"));
     }
-    if !parser.takes("from") {
+    if !parser.consume_token("from") {
         return Err(parser.expected("a comma, AS or FROM"));
     }
-    statement.places.from = parser.at();
+    statement.places.from = parser.next_token_offset();
     parser.list(|parser| parser.source(&mut statement))?;
-    statement.places.condition = parser.after_next();
-    statement.condition = parser.after("where")?;
-    parser.takes(";");
+    statement.places.condition = parser.second_token_offset();
+    statement.condition = parser.optional_clause("where")?;
+    parser.consume_token(";");
     match (parser.peek(), &statement.condition) {
         (SqlToken::End, _) => Ok(statement),
         (_, None) => Err(parser.expected("WHERE or the end")),
@@ -80,7 +80,7 @@ impl SqlParser {
     // ---- Clauses ----
 
     fn foreach(&mut self, statement: &mut Statement) -> ParseResult<()> {
-        let (at, mut columns) = (self.at(), self.columns(true)?);
+        let (at, mut columns) = (self.next_token_offset(), self.columns(true)?);
         let Some(array) = columns.last_mut().filter(|it| !it.path.is_empty()) else {
             return Err(SqlErrorAtOffset(at, "FOREACH needs an array, such as payload.sensors".to_owned()));
         };
@@ -89,13 +89,13 @@ impl SqlParser {
         }
         let item = StatementColumn { path: array.path.clone(), is_alias: false, expr: Expr::Item, at };
         statement.outer = columns.len();
-        columns.extend(if self.takes("do") {
+        columns.extend(if self.consume_token("do") {
             self.columns(false)?
         } else {
             vec![StatementColumn::star(), item]
         });
-        statement.places.incase = self.after_next();
-        (statement.columns, statement.incase) = (columns, self.after("incase")?);
+        statement.places.incase = self.second_token_offset();
+        (statement.columns, statement.incase) = (columns, self.optional_clause("incase")?);
         Ok(())
     }
 
@@ -104,7 +104,7 @@ impl SqlParser {
         let columns = self.list(|parser| parser.column(in_foreach))?;
         match columns.len() > STATEMENT_COLUMNS_MAX {
             true => Err(SqlErrorAtOffset(
-                self.at(),
+                self.next_token_offset(),
                 format!("there are more than {STATEMENT_COLUMNS_MAX} fields: select an object"),
             )),
             false => Ok(columns),
@@ -112,10 +112,10 @@ impl SqlParser {
     }
 
     fn column(&mut self, in_foreach: bool) -> ParseResult<StatementColumn> {
-        if self.takes("*") {
+        if self.consume_token("*") {
             return Ok(StatementColumn::star());
         }
-        let (at, expr) = (self.at(), self.expression()?);
+        let (at, expr) = (self.next_token_offset(), self.expression()?);
         if self.is_at_spread() {
             self.next += 2;
             let reason = match expr {
@@ -128,9 +128,9 @@ impl SqlParser {
             };
             return Err(SqlErrorAtOffset(at, reason.to_owned()));
         }
-        if self.takes("as") {
+        if self.consume_token("as") {
             let mut path = vec![self.name()?];
-            while path.len() < EXPRESSION_DEPTH_MAX && self.takes(".") {
+            while path.len() < EXPRESSION_DEPTH_MAX && self.consume_token(".") {
                 path.push(self.name()?);
             }
             return Ok(StatementColumn { path, is_alias: true, expr, at });
@@ -155,7 +155,9 @@ impl SqlParser {
     }
 
     fn source(&mut self, statement: &mut Statement) -> ParseResult<()> {
-        let (at, SqlToken::Quoted(text) | SqlToken::Text(text)) = (self.at(), self.peek().clone()) else {
+        let (at, SqlToken::Quoted(text) | SqlToken::Text(text)) =
+            (self.next_token_offset(), self.peek().clone())
+        else {
             return Err(self.expected("a topic filter in quotes, such as \"farm/#\","));
         };
         self.next += 1;
@@ -174,7 +176,7 @@ impl SqlParser {
             return Ok(());
         }
         let matches = |topic: &str| Topic::new(topic).is_ok_and(|topic| filter.matches(topic));
-        let is_meant = |event: &RuleEvent| matches(event.names().1) || matches(&event.newer_topic());
+        let is_meant = |event: &RuleEvent| matches(event.names().1) || matches(&event.newer_emqx_topic());
         let events: Vec<_> = RuleEvent::NAMED.into_iter().filter(is_meant).collect();
         if events.is_empty() {
             let known =
@@ -188,8 +190,8 @@ impl SqlParser {
 
     // ---- Expressions ----
 
-    fn after(&mut self, keyword: &str) -> ParseResult<Option<Expr>> {
-        self.takes(keyword).then(|| self.expression()).transpose()
+    fn optional_clause(&mut self, keyword: &str) -> ParseResult<Option<Expr>> {
+        self.consume_token(keyword).then(|| self.expression()).transpose()
     }
 
     fn expression(&mut self) -> ParseResult<Expr> {
@@ -199,7 +201,7 @@ impl SqlParser {
     fn nested(&mut self, read: impl FnOnce(&mut SqlParser) -> ParseResult<Expr>) -> ParseResult<Expr> {
         if self.depth == EXPRESSION_DEPTH_MAX {
             return Err(SqlErrorAtOffset(
-                self.at(),
+                self.next_token_offset(),
                 format!("this is nested more than {EXPRESSION_DEPTH_MAX} levels deep"),
             ));
         }
@@ -210,13 +212,13 @@ impl SqlParser {
     }
 
     fn chain(&mut self, level: usize) -> ParseResult<Expr> {
-        let Some(operators) = OPERATORS_BY_PRECEDENCE.get(level) else { return self.signed() };
-        if level == COMPARISON_PRECEDENCE && self.takes("not") {
+        let Some(operators) = OPERATORS_BY_PRECEDENCE.get(level) else { return self.parse_signed_operand() };
+        if level == COMPARISON_PRECEDENCE && self.consume_token("not") {
             return Ok(Expr::Not(Box::new(self.nested(|parser| parser.chain(level))?)));
         }
         let (first, mut rest) = (self.chain(level + 1)?, Vec::new());
-        while let Some((_, operator)) = operators.iter().find(|(text, _)| self.takes(text)) {
-            let (at, operand) = (self.at(), self.chain(level + 1)?);
+        while let Some((_, operator)) = operators.iter().find(|(text, _)| self.consume_token(text)) {
+            let (at, operand) = (self.next_token_offset(), self.chain(level + 1)?);
             if level == COMPARISON_PRECEDENCE {
                 check_comparison(*operator, &operand, rest.is_empty())
                     .map_err(|reason| SqlErrorAtOffset(at, reason))?;
@@ -224,19 +226,19 @@ impl SqlParser {
             rest.push((*operator, operand));
         }
         match rest.is_empty() {
-            true if level == COMPARISON_PRECEDENCE => self.test_of(first),
+            true if level == COMPARISON_PRECEDENCE => self.parse_in_or_is_null(first),
             true => Ok(first),
             false => Ok(Expr::Chain(Box::new(first), rest)),
         }
     }
 
     /// Reads `[NOT] IN (...)` or `IS [NOT] NULL`, if one follows.
-    fn test_of(&mut self, operand: Expr) -> ParseResult<Expr> {
-        let (is_null_test, is_negated) = (self.takes("is"), self.takes("not"));
+    fn parse_in_or_is_null(&mut self, operand: Expr) -> ParseResult<Expr> {
+        let (is_null_test, is_negated) = (self.consume_token("is"), self.consume_token("not"));
         let test = if is_null_test {
             self.expect("null")?;
-            Expr::Call(&functions::IS_NULL, vec![operand], None, self.at())
-        } else if self.takes("in") {
+            Expr::Call(&functions::IS_NULL, vec![operand], None, self.next_token_offset())
+        } else if self.consume_token("in") {
             self.expect("(")?;
             Expr::In(Box::new(operand), self.arguments(")")?)
         } else if is_negated {
@@ -247,12 +249,12 @@ impl SqlParser {
         Ok(if is_negated { Expr::Not(Box::new(test)) } else { test })
     }
 
-    fn signed(&mut self) -> ParseResult<Expr> {
-        if !self.takes("-") {
-            self.takes("+");
+    fn parse_signed_operand(&mut self) -> ParseResult<Expr> {
+        if !self.consume_token("-") {
+            self.consume_token("+");
             return self.path();
         }
-        Ok(match self.nested(SqlParser::signed)? {
+        Ok(match self.nested(SqlParser::parse_signed_operand)? {
             Expr::Constant(Value::Int(number)) => Expr::Constant(Value::Int(-number)),
             other => {
                 Expr::Chain(Box::new(Expr::Constant(Value::Int(0))), vec![(SqlOperator::Subtract, other)])
@@ -263,9 +265,9 @@ impl SqlParser {
     fn path(&mut self) -> ParseResult<Expr> {
         let (root, mut steps) = (self.operand()?, Vec::new());
         loop {
-            if !self.is_at_spread() && self.takes(".") {
+            if !self.is_at_spread() && self.consume_token(".") {
                 steps.push(FieldPathStep::Key(self.name()?));
-            } else if self.takes("[") {
+            } else if self.consume_token("[") {
                 steps.push(self.index()?);
                 self.expect("]")?;
             } else {
@@ -275,8 +277,8 @@ impl SqlParser {
     }
 
     fn index(&mut self) -> ParseResult<FieldPathStep> {
-        let at = self.at();
-        match (self.expression()?, self.after("..")?) {
+        let at = self.next_token_offset();
+        match (self.expression()?, self.optional_clause("..")?) {
             (Expr::Constant(Value::Int(0)), _) | (_, Some(Expr::Constant(Value::Int(0)))) => {
                 Err(SqlErrorAtOffset(at, "arrays count from 1: write [1] for the first element".to_owned()))
             }
@@ -289,8 +291,8 @@ impl SqlParser {
     }
 
     fn operand(&mut self) -> ParseResult<Expr> {
-        let (at, token) = (self.at(), self.peek().clone());
-        if self.takes("case") {
+        let (at, token) = (self.next_token_offset(), self.peek().clone());
+        if self.consume_token("case") {
             return self.case();
         }
         if matches!(token, SqlToken::End) || SQL_RESERVED_WORDS.iter().any(|keyword| self.is_at(keyword)) {
@@ -301,7 +303,7 @@ impl SqlParser {
             SqlToken::Number(number) => Ok(Expr::Constant(number)),
             SqlToken::Text(text) => Ok(Expr::Constant(Value::Text(text))),
             SqlToken::Quoted(name) => Ok(Expr::Name(at, name, true)),
-            SqlToken::Word(name) if self.takes("(") => self.call(at, &name),
+            SqlToken::Word(name) if self.consume_token("(") => self.call(at, &name),
             SqlToken::Word(name) => Ok(match &*name.to_ascii_lowercase() {
                 "null" => Expr::Constant(Value::Null),
                 truth @ ("true" | "false") => Expr::Constant((truth == "true").into()),
@@ -325,7 +327,7 @@ impl SqlParser {
             self.expect("then")?;
             branches.push((when, self.expression()?));
         }
-        let otherwise = Box::new(self.after("else")?.unwrap_or(Expr::Constant(Value::Null)));
+        let otherwise = Box::new(self.optional_clause("else")?.unwrap_or(Expr::Constant(Value::Null)));
         self.expect("end")?;
         Ok(Expr::Case { subject, branches, otherwise })
     }
@@ -360,7 +362,7 @@ impl SqlParser {
 
     fn list<T>(&mut self, mut read: impl FnMut(&mut SqlParser) -> ParseResult<T>) -> ParseResult<Vec<T>> {
         let mut list = vec![read(self)?];
-        while self.takes(",") {
+        while self.consume_token(",") {
             list.push(read(self)?);
         }
         Ok(list)
@@ -379,13 +381,13 @@ impl SqlParser {
         &self.tokens[self.next].1
     }
 
-    fn at(&self) -> usize {
+    fn next_token_offset(&self) -> usize {
         self.tokens[self.next].0
     }
 
     /// Returns the first byte of the token after the next one.
-    fn after_next(&self) -> usize {
-        self.tokens.get(self.next + 1).map_or(self.at(), |token| token.0)
+    fn second_token_offset(&self) -> usize {
+        self.tokens.get(self.next + 1).map_or(self.next_token_offset(), |token| token.0)
     }
 
     /// Returns whether this keyword or symbol is next.
@@ -401,14 +403,14 @@ impl SqlParser {
         self.is_at(".") && self.tokens[self.next + 1].1 == SqlToken::Symbol("*")
     }
 
-    fn takes(&mut self, text: &str) -> bool {
+    fn consume_token(&mut self, text: &str) -> bool {
         let is_next = self.is_at(text);
         self.next += usize::from(is_next);
         is_next
     }
 
     fn expect(&mut self, text: &str) -> ParseResult<()> {
-        if self.takes(text) { Ok(()) } else { Err(self.expected(&text.to_ascii_uppercase())) }
+        if self.consume_token(text) { Ok(()) } else { Err(self.expected(&text.to_ascii_uppercase())) }
     }
 
     fn expected(&self, what: &str) -> SqlErrorAtOffset {
@@ -427,7 +429,7 @@ impl SqlParser {
             () if self.is_at_spread() => ": .* stands only at the end of a field of SELECT or DO",
             () => "",
         };
-        SqlErrorAtOffset(self.at(), format!("expected {what} but found {found}{advice}"))
+        SqlErrorAtOffset(self.next_token_offset(), format!("expected {what} but found {found}{advice}"))
     }
 }
 

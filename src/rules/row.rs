@@ -101,7 +101,7 @@ impl Row {
 
 impl RowId {
     /// Returns the identifiers for the rows of a dead letter that is tried again. Each copy of the letter gives the same.
-    pub fn derived(self) -> impl Iterator<Item = RowId> {
+    pub fn retry_row_ids(self) -> impl Iterator<Item = RowId> {
         const STEP: u64 = 0x9E37_79B9_7F4A_7C15;
         (0..).map(move |row| RowId {
             at_ns: self.at_ns + row,

@@ -92,7 +92,7 @@ impl RuleConfig {
         check_name(name)?;
         let statement = Arc::new(Statement::parse(sql).map_err(|mistake| format!("rule {name}: {mistake}"))?);
         let mut to: Vec<String> = to.iter().map(|sink| sink.as_ref().to_owned()).collect();
-        to.thin_sort();
+        to.small_code_sort();
         to.dedup();
         if to.is_empty() {
             return Err(format!("rule {name}: to is empty, so its rows would go nowhere: name a sink"));
@@ -135,7 +135,7 @@ impl SinkBacklogKeys {
     }
 
     /// Returns whether this is the backlog of a sink's rows.
-    pub fn is_of_rows(key: &SubscriptionFilter) -> bool {
+    pub fn is_row_backlog(key: &SubscriptionFilter) -> bool {
         SinkBacklogKeys::sink_of(key).is_some() && !key.filter.as_str().ends_with(DEAD_LETTER_BACKLOG_SUFFIX)
     }
 

@@ -100,13 +100,13 @@ impl Statement {
     }
 
     /// Like [`Statement::parse`], and refuses a statement that gives no row on any node.
-    pub fn parse_new(sql: &str) -> Result<Statement, SqlStatementError> {
+    pub fn parse_and_check_satisfiable(sql: &str) -> Result<Statement, SqlStatementError> {
         let statement = Statement::parse(sql)?;
         statement.futility(sql, false).map_or(Ok(statement), Err)
     }
 
     /// Returns `SELECT *` for these topics.
-    pub fn everything_of(filters: Vec<TopicFilter>) -> Statement {
+    pub fn select_all_from(filters: Vec<TopicFilter>) -> Statement {
         Statement { filters, columns: vec![StatementColumn::star()], ..Statement::default() }
     }
 

@@ -50,7 +50,7 @@ impl RowTemplate {
     }
 
     /// Returns the text with this word in each place.
-    pub fn example(&self, word: &str) -> String {
+    pub fn fill_all_with(&self, word: &str) -> String {
         self.places.iter().flat_map(|(before, _)| [before, word]).chain([&*self.end]).collect()
     }
 

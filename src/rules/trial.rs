@@ -49,7 +49,7 @@ impl TrialMessage {
         payload: &[u8],
         now_ns: u64,
     ) -> Result<Option<Vec<ObjectFields>>, RuleTrialError> {
-        let statement = Statement::parse_new(sql)?;
+        let statement = Statement::parse_and_check_satisfiable(sql)?;
         let event = statement.first_event();
         let topic =
             Topic::new(if self.topic.is_empty() && event != RuleEvent::Publish { "t" } else { &self.topic });

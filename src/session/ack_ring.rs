@@ -61,7 +61,7 @@ impl AckRing {
 
     /// Returns the number of waiting QoS 1 publishes from the current connection. Publishes from earlier connections do
     /// not count against the Receive Maximum: the client has forgotten them, or sends them again (4.9).
-    pub fn at_least_once(&self) -> usize {
+    pub fn pending_qos1_count(&self) -> usize {
         self.at_least_once
     }
 
@@ -74,7 +74,7 @@ impl AckRing {
     }
 
     /// Notes one confirmation for `slot`. Call [`AckRing::pop_ready`] afterwards. Returns whether the publish has left the
-    /// [unconfirmed](AckRing::unconfirmed) ones, and gets no PUBREC for which the session would be saved.
+    /// [unconfirmed](AckRing::unconfirmed_qos2_ids) ones, and gets no PUBREC for which the session would be saved.
     pub fn confirm(&mut self, slot: AckSlot) -> bool {
         let Some(entry) = self.entry(slot) else { return false };
         entry.pending = entry.pending.saturating_sub(1);
@@ -94,7 +94,7 @@ impl AckRing {
 
     /// Returns whether a QoS 2 publish with this packet identifier waits. The client has sent it again, so its PUBREC
     /// is sent on the current connection.
-    pub fn ask_again(&mut self, packet_id: PacketId) -> bool {
+    pub fn reattach_repeated_qos2(&mut self, packet_id: PacketId) -> bool {
         let waiting = self
             .entries
             .iter_mut()
@@ -103,7 +103,7 @@ impl AckRing {
     }
 
     /// Returns the identifiers of QoS 2 publishes that other nodes have not confirmed, and that are not stored for them.
-    pub fn unconfirmed(&self) -> impl Iterator<Item = PacketId> {
+    pub fn unconfirmed_qos2_ids(&self) -> impl Iterator<Item = PacketId> {
         let unconfirmed = self.entries.iter().filter(|entry| entry.pending > 0 && !entry.is_stored);
         unconfirmed.filter(|entry| entry.owed.qos == QoS::ExactlyOnce).map(|entry| entry.owed.packet_id)
     }
@@ -173,8 +173,8 @@ mod tests {
         let lost = ring.push(owed(1, QoS::AtLeastOnce), 1, true);
         let asked = ring.push(owed(2, QoS::ExactlyOnce), 1, true);
         ring.forget_connection();
-        assert!(!ring.ask_again(owed(1, QoS::AtLeastOnce).packet_id));
-        assert!(ring.ask_again(owed(2, QoS::ExactlyOnce).packet_id));
+        assert!(!ring.reattach_repeated_qos2(owed(1, QoS::AtLeastOnce).packet_id));
+        assert!(ring.reattach_repeated_qos2(owed(2, QoS::ExactlyOnce).packet_id));
         ring.confirm(lost);
         ring.confirm(asked);
         assert_eq!(ring.pop_ready(), Some(owed(2, QoS::ExactlyOnce)));

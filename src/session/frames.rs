@@ -130,7 +130,7 @@ impl<'a> PublishFrames<'a> {
     }
 
     /// Sets the identifier of the publish, which is stored with the owned copy.
-    pub fn set_publish(&mut self, publish: PublishId) {
+    pub fn set_publish_id(&mut self, publish: PublishId) {
         self.publish = Some(publish);
     }
 
@@ -169,7 +169,7 @@ impl<'a> PublishFrames<'a> {
             return self.message().clone();
         }
         let topic = self.application.topic;
-        match previous.filter(|previous| previous.is_outline(topic, self.now)) {
+        match previous.filter(|previous| previous.matches_topic_and_time(topic, self.now)) {
             Some(same) => same.clone(),
             None => Message::outline(topic, self.now),
         }

@@ -76,13 +76,13 @@ pub(crate) fn fuzz(data: &[u8]) {
                 let delivery = DeliveryOptions { qos: granted, retain: false, identifiers: &[], token: None };
                 let publish = PublishId { origin: 1, number: published };
                 let mut frames = PublishFrames::new(&application, now);
-                frames.set_publish(publish);
+                frames.set_publish_id(publish);
                 session.deliver(&mut frames, delivery);
             }
             12 => {
                 let length = session.outbox().len();
                 session.outbox().advance(length);
-                session.handle_drained(now);
+                session.handle_outbox_written(now);
             }
             13 => now += Duration::from_secs(1),
             14 => {

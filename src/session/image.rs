@@ -32,7 +32,7 @@ pub struct SessionProtocolSnapshot<M = QueuedMessage> {
     pub messages: BTreeMap<u64, M>,
     /// Further queued messages, in the order of their numbers.
     pub runs: Vec<MessageRun>,
-    /// The publishes that the session has had since a stale session may turn up, see [`Session::note_publishes`].
+    /// The publishes that the session has had since a stale session may turn up, see [`Session::start_tracking_publish_ids`].
     pub seen: Option<PublishSet>,
 }
 
@@ -97,14 +97,14 @@ impl Session {
     /// Returns the session as a disk would have it.
     pub fn image(&self) -> SessionProtocolSnapshot {
         let mut last = self.numbered;
-        let numbered = self.stored_singly().map(|queued| {
+        let numbered = self.messages_outside_runs().map(|queued| {
             last += u64::from(queued.saved == 0);
             let number = if queued.saved == 0 { last } else { queued.saved };
             (number, queued.clone().saved_as(number))
         });
         let mut messages: BTreeMap<_, _> = numbered.collect();
         let unnumbered = self.queue.iter().filter(|queued| queued.saved == 0).count() as u64;
-        let queue_from = self.queue_from().unwrap_or(last + 1 - unnumbered);
+        let queue_from = self.oldest_queued_number().unwrap_or(last + 1 - unnumbered);
         let mut numbers = messages.keys();
         let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from);
         messages.retain(|_, queued| !queued.is_leased());
@@ -120,7 +120,7 @@ impl Session {
     /// [`Positions::export`](crate::custody::SessionCatchUpPositions::export).
     pub fn export(&self, own: &mut SessionCatchUpRange, reached: &[(u64, u64)]) -> SessionProtocolSnapshot {
         let mut image = self.image();
-        image.progress.unreleased = self.received();
+        image.progress.unreleased = self.ids_awaiting_pubrel();
         image.progress.positions = Some(self.export_positions(own, reached));
         image
     }
@@ -158,15 +158,15 @@ impl Session {
             backlog.remove_through(progress.queue_from.saturating_sub(1), drop);
         }
         if let Some(seen) = seen {
-            session.add_seen(&seen);
+            session.add_seen_publishes(&seen);
         }
-        session.release_elsewhere(progress.unreleased_elsewhere);
+        session.release_stale_session_ids(progress.unreleased_elsewhere);
         session.inherit(progress.positions.unwrap_or_default(), false);
         for queued in
             progress.held.into_iter().filter_map(|held| held.into_queued(&LocalMessageAcceptor, now))
         {
-            session.note_publishes();
-            session.push_unless_had(queued);
+            session.start_tracking_publish_ids();
+            session.enqueue_unless_duplicate(queued);
         }
         Ok(session)
     }
@@ -177,10 +177,10 @@ impl Session {
         mut number: impl FnMut(&QueuedMessage) -> u64,
         queue_from: u64,
     ) -> SessionDeliveryProgress {
-        let mut unreleased = self.received();
+        let mut unreleased = self.ids_awaiting_pubrel();
         // If this node crashes, the nodes that a publish waits for may never get it. The client has to send it again.
         if !self.acks.is_empty() {
-            let unconfirmed: HashSet<PacketId> = self.acks.unconfirmed().collect();
+            let unconfirmed: HashSet<PacketId> = self.acks.unconfirmed_qos2_ids().collect();
             unreleased.retain(|packet_id| !unconfirmed.contains(packet_id));
         }
         let (first, entries) = self.window.ring();
@@ -189,14 +189,14 @@ impl Session {
             window: entries.map(|entry| entry.as_ref().map(|queued| Some(number(queued)))).collect(),
             queue_from,
             unreleased,
-            unreleased_elsewhere: self.unreleased_elsewhere().collect(),
+            unreleased_elsewhere: self.unreleased_stale_session_ids().collect(),
             positions: self.saved_positions(),
             held: Vec::new(),
         }
     }
 
     /// Returns the client's QoS 2 publishes without a PUBREL. Those from before the start of the node are included.
-    fn received(&self) -> Vec<PacketId> {
+    fn ids_awaiting_pubrel(&self) -> Vec<PacketId> {
         let mut received: Vec<PacketId> =
             self.unreleased.iter().chain(self.in_doubt.iter()).copied().collect();
         received.sort_unstable();
@@ -204,7 +204,7 @@ impl Session {
     }
 
     /// Releases the tokens of all messages, because the session has moved with them. Its new owner settles them.
-    pub fn release_tokens(&self) {
+    pub fn release_delivery_tokens(&self) {
         self.kept()
             .filter(|queued| !queued.is_leased())
             .filter_map(|queued| queued.token.as_deref())
@@ -212,7 +212,7 @@ impl Session {
     }
 
     /// Like [`Session::kept`], without the queued messages that are in runs.
-    pub(super) fn stored_singly(&self) -> impl Iterator<Item = &QueuedMessage> {
+    pub(super) fn messages_outside_runs(&self) -> impl Iterator<Item = &QueuedMessage> {
         let in_flight = self.window.iter().filter_map(|(_, entry)| entry.published());
         in_flight.chain(self.queue.iter().filter(|queued| !queued.is_loaded))
     }
@@ -267,13 +267,13 @@ impl SessionProtocolSnapshot {
 
     /// Returns the image without runs, for a form that has none. It blocks the thread while it reads their messages.
     /// Returns `None` if a block has still to be fetched.
-    pub fn without_runs(
+    pub fn with_runs_inlined(
         mut self,
         blocks: &BlockStore,
         clocks: InstantWallConverter,
     ) -> Option<SessionProtocolSnapshot> {
         for run in std::mem::take(&mut self.runs) {
-            let (messages, _) = blocks.load_now(&run)?.entries::<QueuedMessage>(clocks);
+            let (messages, _) = blocks.load_blocking(&run)?.entries::<QueuedMessage>(clocks);
             let waiting = messages.into_iter().filter(|queued| queued.saved >= self.progress.queue_from);
             self.messages.extend(
                 waiting.map(|queued| (queued.saved, QueuedMessage::saved_as(queued.clone(), queued.saved))),
@@ -294,7 +294,7 @@ impl SessionProtocolSnapshot {
         let mut gone: CountedPublishIds =
             removed.filter(|(_, it)| it.token.is_none()).map(|(_, it)| it.message.publish).collect();
         for run in std::mem::take(&mut self.runs) {
-            let (mut goes, _) = blocks.load_now(&run)?.entries::<QueuedMessage>(clocks);
+            let (mut goes, _) = blocks.load_blocking(&run)?.entries::<QueuedMessage>(clocks);
             goes.retain(|queued| !stays(queued.message.topic()));
             gone.extend(
                 goes.iter().filter(|it| it.saved >= self.progress.queue_from).map(|it| it.message.publish),
@@ -320,7 +320,7 @@ impl SessionProtocolSnapshot {
     }
 
     /// Returns the packet identifiers of QoS 2 publishes that the client has not completed.
-    pub fn incomplete(&self) -> Vec<PacketId> {
+    pub fn incomplete_qos2_ids(&self) -> Vec<PacketId> {
         let is_held = |entry: &InFlight<u64>| match entry {
             InFlight::Published(number) => {
                 self.messages.get(number).is_some_and(|queued| queued.qos == QoS::ExactlyOnce)

@@ -174,7 +174,7 @@ pub struct Session {
     is_transient: bool,
     /// Whether a message with several Subscription Identifiers becomes a copy for each.
     pub sends_each: bool,
-    /// See [`Session::take_exactly_once`].
+    /// See [`Session::take_qos2_progress_flag`].
     has_sent_exactly_once: bool,
     expired: u64,
     sent: SentPacketCounts,
@@ -217,7 +217,7 @@ impl Session {
     }
 
     /// Leaves out this beginning of the topics that are sent from now on.
-    pub fn mount(&mut self, mountpoint: &str) {
+    pub fn set_mountpoint(&mut self, mountpoint: &str) {
         if *self.mountpoint != *mountpoint {
             self.mountpoint = mountpoint.into();
         }
@@ -238,8 +238,8 @@ impl Session {
         for packet_id in released {
             self.send_pubrel(packet_id, ReasonCode::Success);
         }
-        self.release_again();
-        self.pump(now);
+        self.resend_stale_session_pubrels();
+        self.send_waiting_messages(now);
     }
 
     /// Notes that the connection has ended. Output that was not written is dropped.
@@ -254,7 +254,7 @@ impl Session {
             queue.fetcher = None;
         }
         self.resend = BoxOnWrite::default();
-        self.end_leases();
+        self.drop_inflight_queue_jobs();
     }
 
     // Inputs: packets of the client.
@@ -267,17 +267,17 @@ impl Session {
     /// Handles a PUBLISH with QoS 1 or 2 and this DUP flag.
     #[inline(always)]
     pub fn handle_publish(&mut self, qos: QoS, packet_id: PacketId, dup: bool) -> IncomingPublishAction {
-        if qos == QoS::ExactlyOnce && self.resolve_doubt(packet_id) && dup {
+        if qos == QoS::ExactlyOnce && self.clear_uncertain_packet_id(packet_id) && dup {
             self.unreleased.insert(packet_id); // [MQTT-3.3.1-1]: it is the same publish.
         }
         if qos == QoS::ExactlyOnce && self.unreleased.contains(&packet_id) {
-            if !self.acks.allocate().ask_again(packet_id) {
+            if !self.acks.allocate().reattach_repeated_qos2(packet_id) {
                 self.send_pubrec(packet_id, ReasonCode::Success);
             }
             return IncomingPublishAction::Duplicate;
         }
         let announced = self.negotiated.and_then(|negotiated| negotiated.announced_receive_maximum);
-        if announced.is_some_and(|maximum| self.unfinished() >= usize::from(maximum)) {
+        if announced.is_some_and(|maximum| self.receive_quota_used() >= usize::from(maximum)) {
             return IncomingPublishAction::ReceiveMaximumExceeded;
         }
         if qos == QoS::ExactlyOnce {
@@ -300,7 +300,7 @@ impl Session {
 
     /// Like [`Session::acknowledge`], for a publish from an earlier connection. The acknowledgement is only sent if the
     /// client sends the publish again on the current one.
-    pub fn acknowledge_former(&mut self, owed: OwedAck, pending: u32) -> Option<AckSlot> {
+    pub fn ack_from_earlier_connection(&mut self, owed: OwedAck, pending: u32) -> Option<AckSlot> {
         self.free_if_refused(owed);
         let asked_again_for = owed.qos == QoS::ExactlyOnce && pending > 0 && !owed.reason.is_error();
         asked_again_for.then(|| self.acks.allocate().push(owed, pending, false))
@@ -349,7 +349,7 @@ impl Session {
 
     /// Handles PUBREL. The client will not send this message again [MQTT-4.3.3-11].
     pub fn handle_pubrel(&mut self, ack: &Ack<'_>) {
-        let was_in_doubt = self.resolve_doubt(ack.packet_id);
+        let was_in_doubt = self.clear_uncertain_packet_id(ack.packet_id);
         let reason = match self.unreleased.remove(&ack.packet_id) || was_in_doubt {
             true => ReasonCode::Success,
             false => ReasonCode::PacketIdentifierNotFound,
@@ -358,11 +358,11 @@ impl Session {
             self.unreleased = HashSet::new();
         }
         self.has_sent_exactly_once = true;
-        self.sent.pubcomp += u32::from(self.answer(Packet::PubComp, ack.packet_id, reason));
+        self.sent.pubcomp += u32::from(self.send_ack_packet(Packet::PubComp, ack.packet_id, reason));
     }
 
     /// Ends the doubt about a packet identifier that the client has used. Returns whether there was any.
-    fn resolve_doubt(&mut self, packet_id: PacketId) -> bool {
+    fn clear_uncertain_packet_id(&mut self, packet_id: PacketId) -> bool {
         match self.in_doubt.binary_search(&packet_id) {
             Ok(at) => {
                 self.in_doubt.allocate().remove(at);
@@ -377,7 +377,7 @@ impl Session {
         match self.window.get(ack.packet_id) {
             Some(InFlight::Released) => self.complete(ack.packet_id, now),
             Some(_) => {}
-            None => self.forget_elsewhere(ack.packet_id),
+            None => self.forget_stale_session_id(ack.packet_id),
         }
     }
 
@@ -405,7 +405,7 @@ impl Session {
         delivery: DeliveryOptions<'_>,
     ) -> SessionDeliveryOutcome {
         let qos = frames.application().qos.min(delivery.qos);
-        match self.intercept(source, frames, qos, &delivery) {
+        match self.intercept_seen_or_skipped(source, frames, qos, &delivery) {
             Some(delivered) => delivered,
             None => self.take(frames, delivery),
         }
@@ -417,7 +417,7 @@ impl Session {
         delivery: DeliveryOptions<'_>,
     ) -> SessionDeliveryOutcome {
         if self.sends_each && delivery.identifiers.len() > 1 {
-            return self.take_each(frames, delivery);
+            return self.deliver_per_subscription(frames, delivery);
         }
         let application = frames.application();
         let qos = application.qos.min(delivery.qos);
@@ -438,7 +438,7 @@ impl Session {
             packet_id: None,
             dup: false,
             naming: TopicAliasUse::Name,
-            hidden: self.hidden(application.topic.as_str()),
+            hidden: self.hidden_prefix_len(application.topic.as_str()),
         };
         if qos == QoS::AtMostOnce {
             return match writable {
@@ -465,7 +465,7 @@ impl Session {
         }
         let queued = QueuedMessage::new(message, qos, retain, identifiers).with_token(token);
         let packet_id = self.window.push(queued);
-        self.forget_elsewhere(packet_id);
+        self.forget_stale_session_id(packet_id);
         copy.packet_id = Some(packet_id);
         match self.append_frame(frames, &copy) {
             Ok(()) => SessionDeliveryOutcome::Sent,
@@ -478,12 +478,12 @@ impl Session {
     }
 
     /// Sends more messages after the outbox was written. Returns whether there were any.
-    pub fn handle_drained(&mut self, now: Instant) -> bool {
+    pub fn handle_outbox_written(&mut self, now: Instant) -> bool {
         if self.queue.is_empty() && self.resend.is_empty() {
             return false;
         }
         let before = self.outbox.len();
-        self.pump(now);
+        self.send_waiting_messages(now);
         self.outbox.len() != before
     }
 
@@ -520,7 +520,7 @@ impl Session {
     }
 
     /// Returns whether the outbox has so much that it has to be written soon.
-    pub fn fills_outbox(&self) -> bool {
+    pub fn outbox_needs_flush(&self) -> bool {
         self.outbox.len() > self.limits.max_outbox_bytes / 16
     }
 
@@ -550,19 +550,19 @@ impl Session {
     }
 
     /// Returns the number of the client's publishes whose acknowledgement waits.
-    pub fn unacknowledged(&self) -> usize {
+    pub fn owed_ack_count(&self) -> usize {
         self.acks.len()
     }
 
     /// Returns the number of the client's publishes that count against the broker's Receive Maximum.
-    fn unfinished(&self) -> usize {
-        self.acks.at_least_once() + self.unreleased.len()
+    fn receive_quota_used(&self) -> usize {
+        self.acks.pending_qos1_count() + self.unreleased.len()
     }
 
     /// Returns the topics of the aliases that the broker has set on the current connection.
     pub fn outbound_aliases(&self) -> HashMap<u16, Box<str>> {
         let mut topics = self.aliases.as_ref().map(|aliases| aliases.topics()).unwrap_or_default();
-        topics.values_mut().for_each(|topic| *topic = topic[self.hidden(topic)..].into());
+        topics.values_mut().for_each(|topic| *topic = topic[self.hidden_prefix_len(topic)..].into());
         topics
     }
 
@@ -589,23 +589,24 @@ impl Session {
         match owed.qos {
             QoS::ExactlyOnce => self.send_pubrec(owed.packet_id, owed.reason),
             _ => {
-                self.sent.puback += u32::from(self.answer(Packet::PubAck, owed.packet_id, owed.reason));
+                self.sent.puback +=
+                    u32::from(self.send_ack_packet(Packet::PubAck, owed.packet_id, owed.reason));
             }
         }
     }
 
     fn send_pubrec(&mut self, packet_id: PacketId, reason: ReasonCode) {
         self.has_sent_exactly_once = true;
-        self.sent.pubrec += u32::from(self.answer(Packet::PubRec, packet_id, reason));
+        self.sent.pubrec += u32::from(self.send_ack_packet(Packet::PubRec, packet_id, reason));
     }
 
     fn send_pubrel(&mut self, packet_id: PacketId, reason: ReasonCode) {
         self.has_sent_exactly_once = true;
-        self.sent.pubrel += u32::from(self.answer(Packet::PubRel, packet_id, reason));
+        self.sent.pubrel += u32::from(self.send_ack_packet(Packet::PubRel, packet_id, reason));
     }
 
     #[inline(always)]
-    fn answer(
+    fn send_ack_packet(
         &mut self,
         packet: fn(Ack<'static>) -> Packet<'static>,
         packet_id: PacketId,
@@ -666,7 +667,7 @@ impl Session {
 
     /// Returns the number of bytes at the beginning of a topic that the client does not see. This can be the whole
     /// topic: `a/#` also matches `a`, for which a client below `a/` has no name.
-    fn hidden(&self, topic: &str) -> usize {
+    fn hidden_prefix_len(&self, topic: &str) -> usize {
         // Not a comparison with "", for which `--release` calls `memcmp`: it is slow on a string without memory.
         if self.mountpoint.is_empty() {
             return 0;
@@ -684,11 +685,11 @@ impl Session {
     }
 
     /// Moves waiting messages to the outbox, as far as the client's Receive Maximum and the outbox allow.
-    fn pump(&mut self, now: Instant) {
+    fn send_waiting_messages(&mut self, now: Instant) {
         let Some(negotiated) = self.negotiated else { return };
         let mut receive_maximum = usize::from(negotiated.receive_maximum);
         if let Some(fetcher) = &self.queue.fetcher {
-            let part = fetcher.part_of(self.limits.max_inflight.get().into());
+            let part = fetcher.share_of_window(self.limits.max_inflight.get().into());
             receive_maximum = receive_maximum.min(part.max(BACKLOG_FETCH_INFLIGHT_MIN));
         }
         while self.outbox.len() <= self.limits.max_outbox_bytes {
@@ -714,9 +715,9 @@ impl Session {
                 return;
             };
             let packet_id = self.window.push(queued.clone());
-            self.forget_elsewhere(packet_id);
+            self.forget_stale_session_id(packet_id);
             if !self.append(&queued, packet_id, false, negotiated, now) {
-                self.end(packet_id);
+                self.finish_delivery(packet_id);
             }
         }
     }
@@ -725,22 +726,22 @@ impl Session {
         let Some(InFlight::Published(queued)) = self.window.get_mut(packet_id) else { return };
         let queued = queued.clone();
         if !self.append(&queued, packet_id, true, negotiated, now) {
-            self.end(packet_id);
+            self.finish_delivery(packet_id);
         }
     }
 
     /// Ends a delivery, and sends messages that waited for it.
     fn complete(&mut self, packet_id: PacketId, now: Instant) {
-        self.end(packet_id);
+        self.finish_delivery(packet_id);
         if !(self.queue.is_empty() && self.resend.is_empty()) {
             self.forget_resend(packet_id);
-            self.pump(now);
+            self.send_waiting_messages(now);
         }
     }
 
     /// Ends a delivery for good. No other member of a shared subscription gets the message, even if it was refused
     /// [MQTT-4.8.2-6].
-    fn end(&mut self, packet_id: PacketId) {
+    fn finish_delivery(&mut self, packet_id: PacketId) {
         if let Some(InFlight::Published(queued)) = self.window.complete(packet_id) {
             queued.consume();
         }
@@ -771,7 +772,7 @@ impl Session {
             packet_id: Some(packet_id),
             dup,
             naming: TopicAliasUse::Name,
-            hidden: self.hidden(queued.message.topic()),
+            hidden: self.hidden_prefix_len(queued.message.topic()),
         };
         let appended = match &mut self.aliases {
             None => append_queued(queued, &copy, now, &mut self.outbox),

@@ -60,7 +60,7 @@ impl OutboundAliases {
         hash: u64,
         mut append: impl FnMut(TopicAliasUse) -> Result<(), E>,
     ) -> Result<(), E> {
-        let naming = self.naming(topic.as_str(), hash);
+        let naming = self.choose_alias_use(topic.as_str(), hash);
         let TopicAliasUse::Set(alias) = naming else { return append(naming) };
         match append(naming) {
             // Store the alias only now, when the client will learn of it.
@@ -76,7 +76,7 @@ impl OutboundAliases {
         set.map(|(alias, slot)| (alias, slot.topic.clone())).collect()
     }
 
-    fn naming(&mut self, topic: &str, hash: u64) -> TopicAliasUse {
+    fn choose_alias_use(&mut self, topic: &str, hash: u64) -> TopicAliasUse {
         if !(ALIASED_TOPIC_LEN_MIN..=ALIASED_TOPIC_LEN_MAX).contains(&topic.len()) {
             return TopicAliasUse::Name;
         }

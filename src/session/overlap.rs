@@ -9,7 +9,7 @@ use crate::message::QueuedMessage;
 impl Session {
     /// Sends or queues the copies. Returns the result of the last one.
     #[cold]
-    pub(super) fn take_each(
+    pub(super) fn deliver_per_subscription(
         &mut self,
         frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
@@ -20,7 +20,7 @@ impl Session {
     }
 
     /// Queues a message, or its copies, whatever the limits say.
-    pub(super) fn push_copies(&mut self, queued: QueuedMessage) {
+    pub(super) fn force_enqueue_copies(&mut self, queued: QueuedMessage) {
         if !self.sends_each || queued.identifiers().len() < 2 {
             return self.queue.allocate().push(queued);
         }

@@ -26,7 +26,7 @@ pub struct PackedSessionProgress {
     ids: [u16; 3],
     numbered: u64,
     saved: (Option<SessionDeliveryProgress>, u64),
-    /// Whether the session [notes its publishes](Session::note_publishes).
+    /// Whether the session [notes its publishes](Session::start_tracking_publish_ids).
     pub has_notes: bool,
 }
 
@@ -65,8 +65,8 @@ impl Session {
             && *sent == SentPacketCounts::default()
             && queue.may_pack()
             && queue.iter().all(|queued| queued.token.is_none())
-            && saved.describes(queue)
-            && self.notes_only_its_queue()
+            && saved.matches_queue(queue)
+            && self.has_seen_only_queued()
     }
 
     /// Packs a session for which [`Session::may_pack`] holds.
@@ -76,7 +76,7 @@ impl Session {
         blocks: &Arc<BlockStore>,
     ) -> (PackedSessionProgress, PackedSessionQueue) {
         let progress = PackedSessionProgress {
-            ids: self.window.ids(),
+            ids: self.window.packet_id_state(),
             numbered: self.numbered,
             saved: saved.into_progress(),
             has_notes: self.expects_stale_session(),
@@ -92,8 +92,11 @@ impl Session {
         queue: PackedSessionQueue,
     ) -> (Session, SavedSessionState) {
         let PackedSessionProgress { ids, numbered, saved, has_notes } = progress;
-        let mut session =
-            Session { window: InFlightWindow::with_ids(ids), numbered, ..Session::new(queue.limits) };
+        let mut session = Session {
+            window: InFlightWindow::with_packet_id_state(ids),
+            numbered,
+            ..Session::new(queue.limits)
+        };
         let new = queue.backlog.map(|packed| {
             let (backlog, new) = packed.unpack();
             *session.queue.allocate() = SessionQueue::stored(backlog);
@@ -101,9 +104,9 @@ impl Session {
         });
         let saved = SavedSessionState::of_queue(saved, &session.queue);
         if has_notes {
-            session.note_publishes();
+            session.start_tracking_publish_ids();
         }
-        new.into_iter().flatten().for_each(|queued| session.push_unless_had(queued));
+        new.into_iter().flatten().for_each(|queued| session.enqueue_unless_duplicate(queued));
         (session, saved)
     }
 }
@@ -111,7 +114,7 @@ impl Session {
 impl PackedSessionProgress {
     /// Returns the stored progress, and whether packet identifiers are still to be left out.
     pub fn stored(&self) -> Option<(&SessionDeliveryProgress, bool)> {
-        Some((self.saved.0.as_ref()?, InFlightWindow::with_ids(self.ids).leaps()))
+        Some((self.saved.0.as_ref()?, InFlightWindow::with_packet_id_state(self.ids).has_id_skip_pending()))
     }
 }
 
@@ -145,7 +148,7 @@ impl PackedSessionQueue {
         let queued = QueuedMessage::new(frames.message().clone(), qos, delivery.retain, delivery.identifiers);
         let backlog =
             self.backlog.get_or_insert_with(|| Box::new(PackedBacklog::new(Backlog::new(), blocks)));
-        let fits = backlog.has_room(&queued, blocks.budget().run_bytes())
+        let fits = backlog.has_room(&queued, blocks.budget().bytes_per_message_run())
             && backlog.count() < self.limits.max_queued_messages
             && backlog.bytes() + queued.size() <= self.limits.max_queued_bytes;
         if fits {

@@ -42,16 +42,16 @@ impl Session {
     pub fn has_run_to_seal(&self, blocks: &BlockStore) -> bool {
         let budget = blocks.budget();
         let window = if self.negotiated.is_some() { budget.window_bytes() } else { 0 };
-        self.queue.has_run_to_seal(window, budget.run_bytes())
+        self.queue.has_run_to_seal(window, budget.bytes_per_message_run())
     }
 
     /// Returns whether so many messages have come for a client that is away that they are cheaper to store as a block.
-    pub fn has_burst_to_seal(&self, blocks: &BlockStore) -> bool {
+    pub fn has_burst_to_store_as_block(&self, blocks: &BlockStore) -> bool {
         let new = self.queue.loose().iter().rev().take_while(|queued| queued.saved == 0);
         self.negotiated.is_none()
-            && self.queue.has_runs()
+            && self.queue.has_messages_in_blocks()
             && new.map(QueuedMessage::size).sum::<usize>()
-                >= blocks.budget().run_bytes() / BURST_BLOCK_SIZE_DIVISOR
+                >= blocks.budget().bytes_per_message_run() / BURST_BLOCK_SIZE_DIVISOR
     }
 
     /// Seals the queued messages, but for the next `window` bytes if the client is connected. `is_payload_shared` says whether
@@ -75,7 +75,7 @@ impl Session {
 
     /// See [`Backlog::join_last_runs`].
     pub fn join_last_runs(&mut self, blocks: &BlockStore) {
-        self.queue.allocate().backlog.join_last_runs(blocks.budget().run_bytes());
+        self.queue.allocate().backlog.join_last_runs(blocks.budget().bytes_per_message_run());
     }
 
     /// Tells the node's budget how much memory the queue takes.
@@ -90,24 +90,24 @@ impl Session {
     #[inline]
     pub fn poll_load(&mut self, blocks: &BlockStore) -> Option<MessageRun> {
         let queue = self.queue.if_allocated()?;
-        if self.negotiated.is_none() || !queue.has_runs() {
+        if self.negotiated.is_none() || !queue.has_messages_in_blocks() {
             queue.fetcher = None;
             return None;
         }
         let fetcher = queue.fetcher.get_or_insert_with(|| blocks.fetchers.join());
-        queue.backlog.poll_load(0, fetcher.part_of(blocks.budget().window_bytes()))
+        queue.backlog.poll_load(0, fetcher.share_of_window(blocks.budget().window_bytes()))
     }
 
     /// Takes the messages of a run that the client is to get, and sends the first. Returns `false` if the run is not
     /// needed any more.
     pub fn handle_loaded(&mut self, run: &MessageRun, messages: Vec<QueuedMessage>, now: Instant) -> bool {
         let is_needed = self.queue.allocate().backlog.handle_loaded(run, messages);
-        self.pump(now);
+        self.send_waiting_messages(now);
         is_needed
     }
 
     /// Notes that the messages in runs have to be checked against subscriptions and rights when they are loaded.
-    pub fn doubt_runs(&mut self) {
+    pub fn recheck_runs_on_load(&mut self) {
         if let Some(queue) = self.queue.if_allocated() {
             queue.backlog.unload(|_| true);
             let doubt = |stub: &mut MessageStub| {
@@ -150,7 +150,7 @@ impl Session {
     /// Appends messages from a backup, whatever the limits say, and sends the first.
     pub fn append_imported(&mut self, messages: impl Iterator<Item = QueuedMessage>, now: Instant) {
         self.push_items(messages.map(BacklogItem::Loose));
-        self.pump(now);
+        self.send_waiting_messages(now);
     }
 
     /// Appends messages under new numbers.
@@ -164,7 +164,7 @@ impl Session {
                     continue;
                 }
             };
-            let mut stubs = first.with_following(&mut items);
+            let mut stubs = first.collect_consecutive(&mut items);
             (self.number_messages() + 1..).zip(&mut stubs).for_each(|(number, stub)| stub.number = number);
             self.numbered += stubs.len() as u64;
             self.queue.allocate().backlog.push_stubs(stubs);
@@ -172,7 +172,7 @@ impl Session {
     }
 
     /// Appends messages from the runs of a stale session, unless this one has had them.
-    pub fn absorb_stubs(&mut self, mut stubs: Vec<MessageStub>) {
+    pub fn merge_stale_session_stubs(&mut self, mut stubs: Vec<MessageStub>) {
         stubs.retain_mut(|stub| {
             let is_new = stub.publish.is_none_or(|publish| !self.has_had(publish));
             self.note(stub.publish);
@@ -183,7 +183,7 @@ impl Session {
     }
 
     /// Returns the number of the oldest queued message, if it has one.
-    pub(super) fn queue_from(&self) -> Option<u64> {
+    pub(super) fn oldest_queued_number(&self) -> Option<u64> {
         self.queue.first_number().filter(|number| *number < u64::MAX)
     }
 }

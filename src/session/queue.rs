@@ -71,8 +71,8 @@ impl SessionQueue {
     }
 
     /// Returns the messages in memory that have no number, or a higher one than `last`.
-    pub fn after_mut(&mut self, last: u64) -> impl Iterator<Item = &mut QueuedMessage> {
-        self.backlog.loose_mut(self.backlog.index_of(last.saturating_add(1)))
+    pub fn messages_after_number_mut(&mut self, last: u64) -> impl Iterator<Item = &mut QueuedMessage> {
+        self.backlog.in_memory_entries_mut(self.backlog.index_of(last.saturating_add(1)))
     }
 
     /// Takes the numbers of messages that were removed or sealed, but not from the front.
@@ -142,7 +142,7 @@ impl BacklogEntry for QueuedMessage {
     }
 
     /// A message of a shared subscription stays in memory, because it may have to go to another member at any time.
-    fn sealable(&self) -> Option<&Arc<Message>> {
+    fn message_for_block(&self) -> Option<&Arc<Message>> {
         self.token.is_none().then_some(&self.message)
     }
 

@@ -32,7 +32,7 @@ pub struct PortableSessionPositions {
     had: Vec<(u64, u64)>,
     /// The numbers of further publishes that the session has had, by origin. Only earlier releases write any.
     seen: Vec<(u64, Vec<u64>)>,
-    /// See [`Session::avoid_ids`].
+    /// See [`Session::skip_possibly_used_packet_ids`].
     avoids_ids: bool,
 }
 
@@ -58,13 +58,13 @@ impl Session {
     pub fn with_positions<T>(&mut self, change: impl FnOnce(&mut SessionCatchUpPositions) -> T) -> Option<T> {
         let changed =
             self.elsewhere.as_mut().map(|it| &mut it.positions).filter(|it| !it.is_empty()).map(change);
-        self.tidy_elsewhere();
+        self.drop_moved_state_if_empty();
         changed
     }
 
     /// Handles a message that the session has had already or passes over. Returns `None` if the session gets it now.
     #[cold]
-    pub(super) fn intercept(
+    pub(super) fn intercept_seen_or_skipped(
         &mut self,
         source: MessageSource,
         frames: &mut PublishFrames<'_>,
@@ -77,7 +77,7 @@ impl Session {
             return None;
         }
         let publish = frames.publish()?;
-        match (source, self.judge(publish), qos) {
+        match (source, self.classify_arrival(publish), qos) {
             _ if self.has_had(publish) => Some(SessionDeliveryOutcome::Known),
             // A copy with QoS 0 waits for nothing, and nothing is read for it.
             (MessageSource::Route, PublishArrivalVerdict::Has, _)
@@ -100,8 +100,8 @@ impl Session {
     /// are not needed any more.
     pub fn catch_up(&mut self, origin: u64, now: Instant) -> Vec<FinishedCatchUpRange> {
         let (overtaken, not_needed) = self.with_positions(|it| it.catch_up(origin)).unwrap_or_default();
-        overtaken.into_iter().for_each(|queued| self.push_unless_had(queued));
-        self.pump(now);
+        overtaken.into_iter().for_each(|queued| self.enqueue_unless_duplicate(queued));
+        self.send_waiting_messages(now);
         not_needed
     }
 
@@ -119,9 +119,11 @@ impl Session {
             // as well.
             let publish = queued.message.publish.filter(|_| queued.token.is_none());
             if publish.is_none_or(|it| {
-                !known.contains(it) && self.judge(it) != PublishArrivalVerdict::Has && !is_read(self, it)
+                !known.contains(it)
+                    && self.classify_arrival(it) != PublishArrivalVerdict::Has
+                    && !is_read(self, it)
             }) {
-                self.push_unless_had(queued);
+                self.enqueue_unless_duplicate(queued);
             }
         }
     }
@@ -131,10 +133,10 @@ impl Session {
     /// session elsewhere.
     pub fn finish_arrival(&mut self, missing: &[u64]) {
         if !missing.is_empty() {
-            self.note_publishes();
+            self.start_tracking_publish_ids();
         }
         self.elsewhere.iter_mut().for_each(|elsewhere| elsewhere.positions.finish_arrival(missing));
-        self.tidy_elsewhere();
+        self.drop_moved_state_if_empty();
     }
 
     /// Notes origins that may have sent publishes to the session's former owners, if it is behind. With `only_unknown`,
@@ -157,7 +159,12 @@ impl Session {
     ) -> PortableSessionPositions {
         let (parts, had) =
             self.positions().unwrap_or(&SessionCatchUpPositions::default()).export(own, reached);
-        PortableSessionPositions { parts, had, seen: Vec::new(), avoids_ids: self.window.leaps() }
+        PortableSessionPositions {
+            parts,
+            had,
+            seen: Vec::new(),
+            avoids_ids: self.window.has_id_skip_pending(),
+        }
     }
 
     /// Returns the positions that this owner needs after a restart, if it needs any.
@@ -168,7 +175,7 @@ impl Session {
     /// Notes that the session continues from the replica of a lost node. `own` is the part of that node. It may have
     /// used packet identifiers that the replica does not know.
     pub fn continue_from_replica(&mut self, own: &mut SessionCatchUpRange) {
-        self.avoid_ids();
+        self.skip_possibly_used_packet_ids();
         self.inherit(self.export_positions(own, &[]), false);
     }
 
@@ -180,33 +187,33 @@ impl Session {
         is_stale: bool,
     ) {
         if avoids_ids && !is_stale {
-            self.avoid_ids();
+            self.skip_possibly_used_packet_ids();
         }
         let seen = seen.into_iter().flat_map(|(origin, numbers)| {
             numbers.into_iter().map(move |number| PublishId { origin, number })
         });
         let seen: PublishSet = seen.collect();
         if !is_stale && !seen.is_empty() {
-            self.note_publishes();
-            self.add_seen(&seen);
+            self.start_tracking_publish_ids();
+            self.add_seen_publishes(&seen);
         }
         self.elsewhere
             .get_or_insert_default()
             .positions
             .import(parts, if is_stale { Vec::new() } else { had });
-        self.tidy_elsewhere();
+        self.drop_moved_state_if_empty();
     }
 
     /// Takes over what the holding `former` has passed over. See [`SessionCatchUpPositions::keep_passed_over`].
     pub fn keep_passed_over(&mut self, former: &mut Session, descends: bool) {
         if let Some(former) = former.with_positions(std::mem::take) {
             self.elsewhere.get_or_insert_default().positions.keep_passed_over(former, descends);
-            self.tidy_elsewhere();
+            self.drop_moved_state_if_empty();
         }
     }
 
     /// Queues a message that has waited elsewhere, whatever the limits say.
-    pub(super) fn push_unless_had(&mut self, queued: QueuedMessage) {
+    pub(super) fn enqueue_unless_duplicate(&mut self, queued: QueuedMessage) {
         let publish = queued.message.publish.filter(|_| queued.token.is_none());
         let is_further_copy = self.queue.loose().back().is_some_and(|last| {
             last.message.publish == publish
@@ -216,11 +223,11 @@ impl Session {
         if is_further_copy || publish.is_none_or(|publish| !self.has_had(publish)) {
             self.note(publish);
             // Until now the message belonged to another session, so its number on disk does not count.
-            self.push_copies(queued.saved_as(0));
+            self.force_enqueue_copies(queued.saved_as(0));
         }
     }
 
-    fn judge(&self, publish: PublishId) -> PublishArrivalVerdict {
+    fn classify_arrival(&self, publish: PublishId) -> PublishArrivalVerdict {
         self.positions().map_or(PublishArrivalVerdict::Takes, |positions| positions.judge(publish))
     }
 }

@@ -102,13 +102,13 @@ impl SavedSessionState {
     }
 
     /// Returns whether the stored messages are those of this queue.
-    pub(super) fn describes(&self, queue: &SessionQueue) -> bool {
+    pub(super) fn matches_queue(&self, queue: &SessionQueue) -> bool {
         self.replaced.is_empty()
             && self.singles.iter().copied().eq(queue.iter().map(|queued| queued.saved))
             && self.runs().eq(queue.runs())
     }
 
-    /// Returns the part that does not follow from a queue which it [describes](SavedSessionState::describes).
+    /// Returns the part that does not follow from a queue which it [describes](SavedSessionState::matches_queue).
     pub(super) fn into_progress(self) -> (Option<SessionDeliveryProgress>, u64) {
         (self.progress, self.last)
     }
@@ -155,7 +155,7 @@ impl Session {
     /// Returns everything that the disk has of the session, for another node that has nothing of it. Call this after
     /// [`Session::save`] and under the same lock.
     pub fn saved(&self, saved: &SavedSessionState) -> SessionDiff {
-        let kept = self.stored_singly().filter(|queued| queued.saved > 0 && !queued.is_leased());
+        let kept = self.messages_outside_runs().filter(|queued| queued.saved > 0 && !queued.is_leased());
         SessionDiff {
             progress: saved.progress.clone(),
             added: kept.map(|queued| (queued.saved, queued.clone())).collect(),
@@ -167,8 +167,12 @@ impl Session {
     /// Gives each message a number, which it keeps on disks, in replicas and on other nodes. Returns the highest number
     /// so far.
     pub fn number_messages(&mut self) -> u64 {
-        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(u64::MAX - 1));
-        for queued in self.window.published_mut().chain(waiting).filter(|it| it.saved == 0) {
+        let waiting = self
+            .queue
+            .if_allocated()
+            .into_iter()
+            .flat_map(|queue| queue.messages_after_number_mut(u64::MAX - 1));
+        for queued in self.window.unacknowledged_messages_mut().chain(waiting).filter(|it| it.saved == 0) {
             self.numbered += 1;
             queued.saved = self.numbered;
         }
@@ -176,12 +180,12 @@ impl Session {
     }
 
     /// Removes the queued messages with these numbers, which are sorted.
-    pub fn remove_numbers(&mut self, numbers: &[u64]) {
+    pub fn remove_queued_by_number(&mut self, numbers: &[u64]) {
         self.take_queued_if(|queued| numbers.binary_search(&queued.saved).is_ok());
     }
 
     /// Notes that the numbers up to this one have been given.
-    pub fn skip_numbers(&mut self, last: u64) {
+    pub fn mark_numbers_used_up_to(&mut self, last: u64) {
         self.numbered = self.numbered.max(last);
     }
 
@@ -196,7 +200,8 @@ impl Session {
     /// [`Session::may_save_without_new`] before.
     pub fn save_numbered(&mut self, saved: &mut SavedSessionState) -> SessionDiff {
         let last = std::mem::replace(&mut saved.last, self.numbered);
-        let mut progress = self.progress(|queued| queued.saved, self.queue_from().unwrap_or(saved.last + 1));
+        let mut progress =
+            self.progress(|queued| queued.saved, self.oldest_queued_number().unwrap_or(saved.last + 1));
         let numbered = progress.window.iter().take_while(|entry| entry.published() != Some(&0)).count();
         progress.window.truncate(numbered);
         let mut removed = self.queue.if_allocated().map(SessionQueue::take_removed).unwrap_or_default();
@@ -211,10 +216,11 @@ impl Session {
         }
         removed.retain(|number| saved.singles.remove(number));
         removed.append(&mut saved.replaced);
-        let sent = self.window.published_mut().filter_map(|queued| {
+        let sent = self.window.unacknowledged_messages_mut().filter_map(|queued| {
             (std::mem::take(&mut queued.is_loaded) || queued.saved > last).then_some(queued)
         });
-        let waiting = self.queue.if_allocated().into_iter().flat_map(|queue| queue.after_mut(last));
+        let waiting =
+            self.queue.if_allocated().into_iter().flat_map(|queue| queue.messages_after_number_mut(last));
         let added =
             sent.chain(waiting.take_while(|queued| queued.saved > 0).filter(|queued| !queued.is_loaded));
         let added: Vec<_> =
@@ -229,11 +235,18 @@ impl Session {
     }
 
     /// Returns the messages of shared subscriptions that have come since the last call, for a session that is not stored.
-    pub fn new_shared(&mut self, saved: &mut SavedSessionState) -> impl Iterator<Item = &mut QueuedMessage> {
+    pub fn new_shared_messages(
+        &mut self,
+        saved: &mut SavedSessionState,
+    ) -> impl Iterator<Item = &mut QueuedMessage> {
         let last = std::mem::replace(&mut saved.last, self.number_messages());
-        let waiting = self.queue.if_allocated().into_iter().flat_map(move |queue| queue.after_mut(last));
+        let waiting = self
+            .queue
+            .if_allocated()
+            .into_iter()
+            .flat_map(move |queue| queue.messages_after_number_mut(last));
         self.window
-            .published_mut()
+            .unacknowledged_messages_mut()
             .chain(waiting)
             .filter(move |it| it.saved > last && it.token.is_some() && !it.is_leased())
     }
@@ -242,7 +255,7 @@ impl Session {
     /// The names that it notes for a merge are not stored.
     #[inline]
     pub fn may_save_without_new(&self) -> bool {
-        self.elsewhere.as_ref().is_none_or(|elsewhere| elsewhere.has_only_names())
+        self.elsewhere.as_ref().is_none_or(|elsewhere| elsewhere.has_only_seen_publishes())
     }
 
     /// Returns whether a message has no number yet.
@@ -253,7 +266,7 @@ impl Session {
     /// Returns how many deliveries have ended in order, and how many will have when the newest one has. Both numbers
     /// wrap. The second is never reached too early, unless messages are put in front of others.
     #[inline]
-    pub fn delivery_counts(&self) -> (u32, u32) {
+    pub fn ended_and_target_deliveries(&self) -> (u32, u32) {
         let (ended, sent) = self.window.counts();
         (ended, sent.wrapping_add(self.queue.len() as u32))
     }
@@ -265,13 +278,13 @@ impl Session {
     }
 
     /// Returns whether packet identifiers are still to be left out.
-    pub fn skips_ids(&self) -> bool {
-        self.window.leaps()
+    pub fn has_packet_id_skip_pending(&self) -> bool {
+        self.window.has_id_skip_pending()
     }
 
     /// Returns whether the session has sent a waiting message of QoS 2, or an answer has become due, since the last call or save.
     #[inline]
-    pub fn take_exactly_once(&mut self) -> bool {
+    pub fn take_qos2_progress_flag(&mut self) -> bool {
         std::mem::take(&mut self.has_sent_exactly_once)
     }
 
@@ -286,7 +299,7 @@ impl Session {
     }
 
     /// Notes that the session comes from a disk, which may have missed the last PUBRELs of its client.
-    pub fn doubt_unreleased(&mut self) {
+    pub fn mark_pubrels_possibly_missed(&mut self) {
         let mut in_doubt: Vec<_> = self.unreleased.drain().collect();
         in_doubt.sort_unstable();
         self.in_doubt = in_doubt.into_iter().collect();

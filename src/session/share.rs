@@ -26,13 +26,13 @@ impl Session {
     }
 
     /// Returns the shared subscription of the newest message that waits, or else of one that is in flight.
-    pub fn newest_share(&self) -> Option<&SubscriptionFilter> {
+    pub fn newest_message_group(&self) -> Option<&SubscriptionFilter> {
         let sent = || self.window.iter().find_map(|(_, entry)| entry.published());
         Some(self.queue.loose().back().or_else(sent)?.token.as_deref()?.share())
     }
 
     /// Returns whether the session has messages of this shared subscription that another member may still get.
-    pub fn has_shared(&self, of: &SubscriptionFilter) -> bool {
+    pub fn has_transferable_messages(&self, of: &SubscriptionFilter) -> bool {
         let is_of =
             |queued: &QueuedMessage| queued.token.as_deref().is_some_and(|token| **token.share() == *of);
         self.window.iter().filter_map(|(_, entry)| entry.transferable()).any(is_of)
@@ -63,7 +63,7 @@ impl Session {
     }
 
     /// Drops the jobs of queues that are in flight. Their tokens report that.
-    pub(super) fn end_leases(&mut self) {
+    pub(super) fn drop_inflight_queue_jobs(&mut self) {
         let leased =
             self.window.iter().filter(|(_, entry)| entry.published().is_some_and(QueuedMessage::is_leased));
         for packet_id in leased.map(|(packet_id, _)| packet_id).collect::<Vec<_>>() {
@@ -78,14 +78,16 @@ impl Session {
 
     /// Returns the messages of shared subscriptions that no other member may get, each with its subscription: those with
     /// QoS 2 that were sent and not acknowledged.
-    pub fn bound_shares(&self) -> impl Iterator<Item = (&SubscriptionFilter, &QueuedMessage)> {
+    pub fn inflight_qos2_shared_messages(
+        &self,
+    ) -> impl Iterator<Item = (&SubscriptionFilter, &QueuedMessage)> {
         let bound = self.sent().filter(|queued| queued.qos == QoS::ExactlyOnce);
         bound.filter_map(|queued| Some((&**queued.token.as_ref()?.share(), queued)))
     }
 
     /// Settles the messages that were sent and not acknowledged, because the session ends. No other member gets them
     /// [MQTT-4.8.2-5].
-    pub fn consume_in_delivery(&self) {
+    pub fn settle_inflight_messages(&self) {
         self.window.iter().filter_map(|(_, entry)| entry.published()).for_each(QueuedMessage::consume);
     }
 }

@@ -25,7 +25,7 @@ pub(super) struct MovedSessionState {
 }
 
 impl MovedSessionState {
-    pub fn has_only_names(&self) -> bool {
+    pub fn has_only_seen_publishes(&self) -> bool {
         self.positions.is_empty() && self.unreleased.is_empty()
     }
 }
@@ -33,16 +33,16 @@ impl MovedSessionState {
 impl Session {
     /// Notes the names of the publishes that the session has and gets from now on. If there is no room for all, the
     /// first ones are noted.
-    pub fn note_publishes(&mut self) {
+    pub fn start_tracking_publish_ids(&mut self) {
         if self.seen().is_none() {
-            self.add_seen(&self.publishes());
+            self.add_seen_publishes(&self.publishes());
         }
     }
 
     /// Notes that there is no stale session.
-    pub fn forget_publishes(&mut self) {
+    pub fn stop_tracking_publish_ids(&mut self) {
         self.elsewhere.iter_mut().for_each(|elsewhere| elsewhere.seen = None);
-        self.tidy_elsewhere();
+        self.drop_moved_state_if_empty();
     }
 
     /// Notes publishes that the client has got from a stale session. They are not sent again.
@@ -71,7 +71,7 @@ impl Session {
     }
 
     /// Notes names that came with the session.
-    pub(super) fn add_seen(&mut self, names: &PublishSet) {
+    pub(super) fn add_seen_publishes(&mut self, names: &PublishSet) {
         self.elsewhere.get_or_insert_default().seen.get_or_insert_default().add(names);
     }
 
@@ -100,7 +100,7 @@ impl Session {
 
     /// Releases identifiers under which a stale session has sent QoS 2 publishes, because the client may hold them.
     /// Identifiers that this session uses already are its own, and stay.
-    pub fn release_elsewhere(&mut self, ids: Vec<PacketId>) {
+    pub fn release_stale_session_ids(&mut self, ids: Vec<PacketId>) {
         for id in ids {
             if self.window.get(id).is_none() {
                 self.elsewhere.get_or_insert_default().unreleased.insert(id);
@@ -111,39 +111,39 @@ impl Session {
 
     /// Avoids the packet identifiers that another node may have used since this session was there, because that node
     /// cannot be asked.
-    pub fn avoid_ids(&mut self) {
-        self.window.leap();
+    pub fn skip_possibly_used_packet_ids(&mut self) {
+        self.window.schedule_id_skip();
     }
 
     /// Lets the identifiers that follow the avoided ones depend on `random`, because another holding may avoid the same.
-    pub fn spread_ids(&mut self, random: u64) {
-        self.window.spread_leap(random);
+    pub fn randomize_packet_id_skip(&mut self, random: u64) {
+        self.window.randomize_id_skip(random);
     }
 
-    pub(super) fn unreleased_elsewhere(&self) -> impl Iterator<Item = PacketId> {
+    pub(super) fn unreleased_stale_session_ids(&self) -> impl Iterator<Item = PacketId> {
         self.elsewhere.iter().flat_map(|elsewhere| &elsewhere.unreleased).copied()
     }
 
     /// Releases the identifiers of other copies again, because a connection has opened.
-    pub(super) fn release_again(&mut self) {
-        let ids: Vec<PacketId> = self.unreleased_elsewhere().collect();
+    pub(super) fn resend_stale_session_pubrels(&mut self) {
+        let ids: Vec<PacketId> = self.unreleased_stale_session_ids().collect();
         ids.into_iter().for_each(|id| self.send_pubrel(id, ReasonCode::Success));
     }
 
     /// Forgets an identifier of a stale session. The client has released it, or this session sends its next message
     /// under it.
-    pub(super) fn forget_elsewhere(&mut self, id: PacketId) {
+    pub(super) fn forget_stale_session_id(&mut self, id: PacketId) {
         if self.elsewhere.as_mut().is_some_and(|elsewhere| elsewhere.unreleased.remove(&id)) {
-            self.tidy_elsewhere();
+            self.drop_moved_state_if_empty();
         }
     }
 
     /// Returns whether its notes, if it has any, follow from its messages.
-    pub(super) fn notes_only_its_queue(&self) -> bool {
+    pub(super) fn has_seen_only_queued(&self) -> bool {
         self.may_save_without_new() && self.seen().is_none_or(|seen| seen.names() == self.publishes())
     }
 
-    pub(super) fn tidy_elsewhere(&mut self) {
-        self.elsewhere.take_if(|it| it.seen.is_none() && it.has_only_names());
+    pub(super) fn drop_moved_state_if_empty(&mut self) {
+        self.elsewhere.take_if(|it| it.seen.is_none() && it.has_only_seen_publishes());
     }
 }

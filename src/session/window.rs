@@ -69,7 +69,7 @@ pub struct InFlightWindow {
     first: u16,
     in_flight: usize,
     bytes: usize,
-    /// The number of identifiers that are still to be left out, see [`InFlightWindow::leap`].
+    /// The number of identifiers that are still to be left out, see [`InFlightWindow::schedule_id_skip`].
     leap: u16,
     /// The identifier to which the last leap has led, or 0.
     leapt_to: u16,
@@ -107,12 +107,12 @@ const HIGHEST_PACKET_ID: u32 = u16::MAX as u32;
 
 impl InFlightWindow {
     /// Returns all that an empty window knows of packet identifiers.
-    pub fn ids(&self) -> [u16; 3] {
+    pub fn packet_id_state(&self) -> [u16; 3] {
         [self.next_id().get(), self.leap, self.leapt_to]
     }
 
-    /// Returns the empty window with these [identifiers](InFlightWindow::ids).
-    pub fn with_ids([first, leap, leapt_to]: [u16; 3]) -> InFlightWindow {
+    /// Returns the empty window with these [identifiers](InFlightWindow::packet_id_state).
+    pub fn with_packet_id_state([first, leap, leapt_to]: [u16; 3]) -> InFlightWindow {
         InFlightWindow { first, leap, leapt_to, ..InFlightWindow::default() }
     }
 
@@ -134,7 +134,7 @@ impl InFlightWindow {
     /// Leaves out the next packet identifiers. Another node may have sent messages under them, of which this session
     /// knows nothing. The client would take a new QoS 2 message for one that it has had. The messages in flight keep
     /// their identifiers, so they have to be acknowledged first.
-    pub fn leap(&mut self) {
+    pub fn schedule_id_skip(&mut self) {
         // Each leap brings the identifiers that the client may hold nearer.
         if self.leap == 0 && !(self.ring.is_empty() && self.first == self.leapt_to) {
             self.leap = PACKET_ID_SKIP_DISTANCE;
@@ -143,23 +143,23 @@ impl InFlightWindow {
 
     /// Makes a leap that is due differ from that of a twin of this session, by `random`. If no message is in flight,
     /// it is made at once, so that a copy of this session leaps further.
-    pub fn spread_leap(&mut self, random: u64) {
-        if self.leaps() {
+    pub fn randomize_id_skip(&mut self, random: u64) {
+        if self.has_id_skip_pending() {
             self.leap = PACKET_ID_SKIP_DISTANCE - (random % u64::from(PACKET_ID_SKIP_JITTER_MAX)) as u16;
             if self.ring.is_empty() {
-                self.make_leap();
+                self.apply_id_skip();
             }
         }
     }
 
     #[cold]
-    fn make_leap(&mut self) {
+    fn apply_id_skip(&mut self) {
         self.first = self.id_at(self.leap.into()).get();
         (self.leap, self.leapt_to) = (0, self.first);
     }
 
     /// Returns whether identifiers are still to be left out.
-    pub fn leaps(&self) -> bool {
+    pub fn has_id_skip_pending(&self) -> bool {
         self.leap > 0
     }
 
@@ -167,7 +167,7 @@ impl InFlightWindow {
     #[inline(always)]
     pub fn push(&mut self, message: QueuedMessage) -> PacketId {
         if self.leap > 0 {
-            self.make_leap();
+            self.apply_id_skip();
         }
         let id = self.id_at(self.ring.len());
         self.bytes += message.size();
@@ -186,16 +186,16 @@ impl InFlightWindow {
     /// Returns the entry of `id`, unless it is unknown or complete.
     #[inline(always)]
     pub fn get(&self, id: PacketId) -> Option<&InFlight> {
-        self.ring.get(self.place(id)).filter(|entry| !matches!(entry, InFlight::Done))
+        self.ring.get(self.ring_index_of(id)).filter(|entry| !matches!(entry, InFlight::Done))
     }
 
     /// Like [`InFlightWindow::get`], for changing the entry.
     pub fn get_mut(&mut self, id: PacketId) -> Option<&mut InFlight> {
-        let at = self.place(id);
+        let at = self.ring_index_of(id);
         self.ring.get_mut(at).filter(|entry| !matches!(entry, InFlight::Done))
     }
 
-    fn place(&self, id: PacketId) -> usize {
+    fn ring_index_of(&self, id: PacketId) -> usize {
         let (distance, wraps) = id.get().overflowing_sub(self.first);
         usize::from(distance) - usize::from(wraps) // There is no identifier 0.
     }
@@ -212,7 +212,7 @@ impl InFlightWindow {
     #[inline(always)]
     pub fn complete(&mut self, id: PacketId) -> Option<InFlight> {
         // Most acknowledgements come in order. The first entry is never complete.
-        let done = match self.place(id) {
+        let done = match self.ring_index_of(id) {
             0 => self.pop()?,
             _ => std::mem::replace(self.get_mut(id)?, InFlight::Done),
         };
@@ -248,7 +248,7 @@ impl InFlightWindow {
     }
 
     /// Returns the messages that are not acknowledged.
-    pub fn published_mut(&mut self) -> impl Iterator<Item = &mut QueuedMessage> {
+    pub fn unacknowledged_messages_mut(&mut self) -> impl Iterator<Item = &mut QueuedMessage> {
         self.ring.iter_mut().filter_map(|entry| match entry {
             InFlight::Published(queued) => Some(queued),
             InFlight::Released | InFlight::Done => None,
@@ -326,7 +326,7 @@ mod tests {
     fn repeated_leaps_lead_to_new_identifiers() {
         let (mut window, message) = (InFlightWindow::default(), message());
         let ids: Vec<u32> = std::iter::repeat_with(|| {
-            window.leap();
+            window.schedule_id_skip();
             let id = window.push(message.clone());
             window.complete(id);
             id.get().into()

@@ -44,7 +44,7 @@ pub struct SinkConfig {
 
 impl SinkConfig {
     /// Returns whether the nodes of this site write to the target themselves.
-    pub(crate) fn is_reached_from(&self, site: &str) -> bool {
+    pub(crate) fn is_written_directly_from(&self, site: &str) -> bool {
         self.site.as_deref().is_none_or(|own| own == site)
     }
 
@@ -63,8 +63,8 @@ impl SinkConfig {
     }
 
     /// Returns the rule that `topics` stands for. No other rule can have its name.
-    pub(crate) fn own_rule(&self) -> Option<RuleConfig> {
-        let statement = Arc::new(Statement::everything_of(self.topics.clone()));
+    pub(crate) fn implicit_topics_rule(&self) -> Option<RuleConfig> {
+        let statement = Arc::new(Statement::select_all_from(self.topics.clone()));
         let (name, to) = (format!("sink:{}", self.name), vec![self.name.clone()]);
         (!self.topics.is_empty()).then_some(RuleConfig { name, sql: String::new(), statement, to })
     }

@@ -87,7 +87,7 @@ impl SinkRowForwarder {
         let context = &sink.cluster.context;
         let site = config.and_then(SinkConfig::site).unwrap_or(context.site().name());
         let mut peers = context.peers();
-        peers.retain(|peer| peer.is_reached() && &*context.site_of(peer.name()) == site);
+        peers.retain(|peer| peer.was_just_reachable() && &*context.site_of(peer.name()) == site);
         let unknown = || {
             TargetUnavailable::because(
                 "the sink is not configured: bring it back into the configuration, or run `rumormq sinks --discard`",
@@ -150,7 +150,7 @@ pub(super) async fn answer(
     let rows: Vec<Row> =
         rows.into_iter().take(FORWARDED_BATCH_ROWS_MAX).map_while(|row| Row::decode(&row)).collect();
     let sink = sinks.find(&sink)?;
-    let config = sink.own_target()?;
+    let config = sink.config_if_writing_directly()?;
     Some(WriteRowsResponse::of(match rows.is_empty() {
         true => TargetUnavailable::because("it cannot read the rows: upgrade it").into(),
         false => sink.attempt(config, &rows, purpose).await,

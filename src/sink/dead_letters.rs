@@ -51,7 +51,7 @@ pub(super) type DeadLetterCommand = (SinkAction, oneshot::Sender<SinkCommandResu
 pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCommand>) {
     let mut unpublished = 0;
     loop {
-        let pause = if sink.publish_letters(&mut unpublished).await {
+        let pause = if sink.publish_dead_letters(&mut unpublished).await {
             Default::default()
         } else {
             SINK_BACKLOG_SCAN_EVERY
@@ -72,7 +72,7 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
                 acted.letters = sink
                     .decode(dead, &stored)
                     .iter()
-                    .map(|row| sink.letter(row, SHOWN_DEAD_LETTER_LIMITS.1))
+                    .map(|row| sink.render_dead_letter(row, SHOWN_DEAD_LETTER_LIMITS.1))
                     .collect();
             }
             SinkAction::Discard => {
@@ -92,7 +92,7 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
         let count = acted.count as usize;
         let _ = done.send(acted);
         if action == SinkAction::Retry {
-            sink.retry(count).await;
+            sink.retry_dead_letters(count).await;
         }
         if action != SinkAction::Show {
             unpublished = 0;
@@ -108,7 +108,7 @@ impl Sink {
     }
 
     /// Publishes letters from the place `unpublished` on, if they have a receiver. Returns whether there may be more to do at once.
-    async fn publish_letters(&self, unpublished: &mut u64) -> bool {
+    async fn publish_dead_letters(&self, unpublished: &mut u64) -> bool {
         if self.broker.rules.waiting_rows(&self.keys.dead).messages == 0 {
             *unpublished = 0;
             return false;
@@ -134,15 +134,18 @@ impl Sink {
             .rows_from(&self.keys.dead, from, DEAD_LETTER_BATCH_MAX, SINK_BATCH_BYTES_MAX)
             .await;
         let publishable = |row: Row| {
-            let payload = self.letter(&row, usize::MAX).to_json().or_else(|_| {
+            let payload = self.render_dead_letter(&row, usize::MAX).to_json().or_else(|_| {
                 if hands_over {
                     let (exit, receiver) = (
                         BacklogRemovalReason::Loss(LossReason::Limit),
                         BacklogReceiver::Group(&self.keys.dead),
                     );
-                    self.broker.context.blocks.note_exit(exit, receiver, || CountedPublishIds::unnamed(1));
+                    self.broker
+                        .context
+                        .blocks
+                        .note_messages_removed(exit, receiver, || CountedPublishIds::unnamed(1));
                 }
-                self.letter(&row, 0).to_json()
+                self.render_dead_letter(&row, 0).to_json()
             });
             (
                 message(topic, &payload.unwrap_or_default(), QoS::AtLeastOnce, &Default::default(), &row),
@@ -155,16 +158,17 @@ impl Sink {
             _ => stored.iter().map_while(|(_, bytes)| Row::decode(bytes)).collect(),
         };
         let messages: Vec<_> = rows.into_iter().take_while(has_receiver).map(publishable).collect();
-        let published = self.broker.publishing.republish(messages.iter().collect()).await.unwrap_or(0);
+        let published =
+            self.broker.publishing.publish_sink_messages(messages.iter().collect()).await.unwrap_or(0);
         match stored[..published].last() {
             Some((place, _)) if !hands_over => *unpublished = place + 1,
-            _ => self.remove_letters(&stored[..published]),
+            _ => self.remove_dead_letters(&stored[..published]),
         }
         published > 0
     }
 
     /// Gives so many of the oldest letters to the sink again.
-    async fn retry(&self, mut count: usize) {
+    async fn retry_dead_letters(&self, mut count: usize) {
         while count > 0 {
             let stored = self
                 .broker
@@ -174,25 +178,25 @@ impl Sink {
             let letters = self.decode(&self.keys.dead, &stored);
             for (letter, (_, bytes)) in letters.iter().zip(&stored) {
                 match letter.origin.failed_on {
-                    None => _ = self.broker.rules.keep_row(&self.keys.rows, bytes.clone()),
-                    Some(_) if self.broker.rules.run_again(letter, self.keys.sink()) => {}
-                    Some(_) => _ = self.broker.rules.keep_row(&self.keys.dead, bytes.clone()),
+                    None => _ = self.broker.rules.append_sink_row(&self.keys.rows, bytes.clone()),
+                    Some(_) if self.broker.rules.rerun_rule_for_dead_letter(letter, self.keys.sink()) => {}
+                    Some(_) => _ = self.broker.rules.append_sink_row(&self.keys.dead, bytes.clone()),
                 }
             }
-            self.remove_letters(&stored[..letters.len()]);
+            self.remove_dead_letters(&stored[..letters.len()]);
             count = if stored.is_empty() { 0 } else { count - letters.len() };
             tokio::task::yield_now().await;
         }
     }
 
-    fn remove_letters(&self, stored: &[StoredRow]) {
+    fn remove_dead_letters(&self, stored: &[StoredRow]) {
         stored.last().inspect(|(place, _)| {
             _ = self.broker.rules.remove_rows(&self.keys.dead, *place, BacklogRemovalReason::Receipt)
         });
     }
 
     /// Returns a letter as its receivers get it. Its content is left out if that has more than `bytes_max` bytes.
-    fn letter(&self, row: &Row, bytes_max: usize) -> Value {
+    fn render_dead_letter(&self, row: &Row, bytes_max: usize) -> Value {
         let content = Value::from(row.fields.clone());
         let fits = bytes_max == usize::MAX || content.to_json().is_ok_and(|json| json.len() <= bytes_max);
         Value::object([

@@ -97,11 +97,11 @@ impl Sink {
     }
 
     /// Returns the configuration if this node writes to the target itself.
-    pub fn own_target(&self) -> Option<Arc<SinkConfig>> {
+    pub fn config_if_writing_directly(&self) -> Option<Arc<SinkConfig>> {
         self.config
             .borrow()
             .clone()
-            .filter(|config| config.is_reached_from(self.cluster.context.site().name()))
+            .filter(|config| config.is_written_directly_from(self.cluster.context.site().name()))
     }
 
     /// Sends rows of this node or another one to the target.
@@ -143,17 +143,17 @@ impl Sink {
         let (from, count) = match request {
             RowSelection::Oldest(count) => (0, count.min(batch_rows)),
             RowSelection::After(place) => (place + 1, 1),
-            RowSelection::Newest => (self.broker.rules.newest_row_place(&self.keys.rows), 1),
+            RowSelection::Newest => (self.broker.rules.newest_row_sequence(&self.keys.rows), 1),
         };
         self.broker.rules.rows_from(&self.keys.rows, from, count, bytes).await
     }
 
     /// Removes the rows that are done, after the refused ones have become dead letters.
-    fn settle(&self, stored: &[StoredRow], ruling: &WriteAttemptEffects) {
+    fn remove_finished_rows(&self, stored: &[StoredRow], ruling: &WriteAttemptEffects) {
         let done = &stored[..ruling.done];
         for (index, reason) in &ruling.refused {
             if let Some(row) = Row::decode(&done[*index].1) {
-                self.broker.rules.keep_dead_letter(&self.keys, row, reason.reveal());
+                self.broker.rules.append_dead_letter(&self.keys, row, reason.reveal());
             }
         }
         done.last().inspect(|(place, _)| {
@@ -195,7 +195,7 @@ pub(super) async fn run(sink: Arc<Sink>) {
             tokio::time::sleep((wait - waiting.oldest).min(SINK_BACKLOG_SCAN_EVERY / 20)).await;
             continue;
         }
-        let (target, purpose) = (sink.own_target(), request.purpose());
+        let (target, purpose) = (sink.config_if_writing_directly(), request.purpose());
         let bytes = if target.is_some() { SINK_BATCH_BYTES_MAX } else { courier.batch_bytes };
         let stored = sink.read(request, batch_rows, bytes).await;
         let ruling = match (purpose, stored.first()) {
@@ -226,7 +226,7 @@ pub(super) async fn run(sink: Arc<Sink>) {
                 inquiry.handle_attempt(&places, attempt, timing)
             }
         };
-        sink.settle(&stored, &ruling);
+        sink.remove_finished_rows(&stored, &ruling);
         log.note(sink.keys.sink(), &ruling);
         match ruling.pause {
             Duration::ZERO => tokio::task::yield_now().await,

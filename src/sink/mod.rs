@@ -82,7 +82,7 @@ impl Sinks {
         }
         let keeping: Vec<_> = sinks.iter().filter(|it| it.keeps_properties()).map(|it| &*it.name).collect();
         self.broker.rules.replace_rules(
-            rules.iter().cloned().chain(sinks.iter().filter_map(SinkConfig::own_rule)),
+            rules.iter().cloned().chain(sinks.iter().filter_map(SinkConfig::implicit_topics_rule)),
             &keeping,
         );
     }
@@ -93,7 +93,7 @@ impl Sinks {
     }
 
     /// Returns whether this is the backlog of a sink whose target takes rows.
-    pub fn is_taking(&self, key: &SubscriptionFilter) -> bool {
+    pub fn is_target_accepting_rows(&self, key: &SubscriptionFilter) -> bool {
         let sink = SinkBacklogKeys::sink_of(key).and_then(|name| self.find(name));
         sink.is_some_and(|sink| *sink.keys.rows == *key && !sink.status().is_failing)
     }
@@ -136,7 +136,7 @@ impl Sinks {
     }
 
     /// Starts and ends the sinks that are not configured, as their backlogs come and go.
-    fn review(&self) {
+    fn reconcile_unconfigured_sinks(&self) {
         let waiting = self.broker.rules.sinks_with_backlogs();
         if let Some(running) = &mut *self.running.lock() {
             running.retain(|name, (sink, _)| sink.config.borrow().is_some() || waiting.contains(name));
@@ -149,7 +149,7 @@ async fn reconcile_sinks_periodically(sinks: Weak<Sinks>) {
     loop {
         wakeups::sleep_to_aligned_tick(SINK_BACKLOG_SCAN_EVERY).await;
         let Some(sinks) = sinks.upgrade() else { return };
-        sinks.review();
+        sinks.reconcile_unconfigured_sinks();
     }
 }
 
@@ -160,7 +160,7 @@ pub fn check_credentials_readable(config: &SinkConfig) -> Result<(), String> {
 
 /// Connects to the target of a sink, and asks it what can be asked without writing a row.
 pub async fn test_target_connection(config: &SinkConfig) -> Result<(), String> {
-    targets::TargetConnection::try_out(config)
+    targets::TargetConnection::test_without_writing(config)
         .await
         .map_err(|away| format!("sink {}: {}", config.name, away.reason.reveal()))
 }

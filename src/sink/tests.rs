@@ -85,8 +85,8 @@ fn failures_are_alike_if_only_numbers_paths_and_remarks_differ() {
         1,
         r#"status 400: {"trace":"a1f","error":"no route /d/x (pump)"}"#,
     );
-    assert!(failure.is_like(r#"status 400: {"trace":"7be","error":"no route /d/y (fan)"}"#));
-    assert!(!failure.is_like(r#"status 400: {"trace":"a1f","error":"no value /d/x (pump)"}"#));
+    assert!(failure.has_similar_reason(r#"status 400: {"trace":"7be","error":"no route /d/y (fan)"}"#));
+    assert!(!failure.has_similar_reason(r#"status 400: {"trace":"a1f","error":"no value /d/x (pump)"}"#));
 }
 
 fn influx_line(keys: serde_json::Value, fields: serde_json::Value) -> Result<String, String> {

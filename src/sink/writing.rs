@@ -140,7 +140,8 @@ pub(super) async fn write_rows_until_failure<T: SinkTarget>(
             Err(mut failure) => {
                 failure.among = indexes[next + failure.among - 1] - indexes[next] + 1;
                 // A dead letter that is tried again has had its inquiry.
-                let is_as_before = rows[indexes[next]].reason.as_ref().is_some_and(|it| failure.is_like(it));
+                let is_as_before =
+                    rows[indexes[next]].reason.as_ref().is_some_and(|it| failure.has_similar_reason(it));
                 if is_as_before && failure.blame != WriteFailureBlame::Target {
                     failure.blame = WriteFailureBlame::Row;
                 }
@@ -150,7 +151,7 @@ pub(super) async fn write_rows_until_failure<T: SinkTarget>(
     }
     result.done = indexes.get(next).copied().unwrap_or(rows.len());
     result.refused.retain(|(index, _)| *index < result.done);
-    result.refused.thin_sort();
+    result.refused.small_code_sort();
     result
 }
 
@@ -174,7 +175,7 @@ impl WriteFailure {
 
     /// Returns whether another failure has the same reason. Words with digits or slashes and remarks in parentheses do not count,
     /// because they are times, numbers of requests and names that vary from row to row.
-    pub fn is_like(&self, reason: &str) -> bool {
+    pub fn has_similar_reason(&self, reason: &str) -> bool {
         fn words(reason: &str) -> impl Iterator<Item = &str> {
             let outside = reason.split('(').map(|part| part.split_once(')').map_or(part, |(_, after)| after));
             let words =

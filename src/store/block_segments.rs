@@ -164,7 +164,7 @@ impl BlockSegments {
     }
 
     /// Cuts off what a failed write has appended to the segments from `first` on. The log must be settled.
-    pub fn cut_off_failed(&mut self, first: u32) {
+    pub fn truncate_failed_write(&mut self, first: u32) {
         for (number, segment) in self.segments.range(first..) {
             // If this fails, the bytes go with their segment.
             let _ = self
@@ -213,16 +213,16 @@ impl BlockSegments {
     }
 
     /// Returns whether more than a third of all bytes is dead, beyond a few segments.
-    pub fn is_wasteful(&self) -> bool {
+    pub fn has_excess_dead_space(&self) -> bool {
         let live: u64 = self.segments.values().map(|segment| segment.live).sum();
         self.size() > live + live / 2 + 4 * BLOCK_SEGMENT_BYTES
     }
 
     /// Returns the blocks of the sparsest segment, if moving them is worth the writes.
-    pub fn sparsest(&self, room: FreeDiskSpaceLevel) -> Option<&BTreeSet<u64>> {
+    pub fn sparsest_segment_blocks(&self, room: FreeDiskSpaceLevel) -> Option<&BTreeSet<u64>> {
         let max_live_percent = match room {
             FreeDiskSpaceLevel::Scarce => 80,
-            FreeDiskSpaceLevel::Plenty if self.is_wasteful() => 66,
+            FreeDiskSpaceLevel::Plenty if self.has_excess_dead_space() => 66,
             // A backlog that is being delivered empties its segments without help.
             FreeDiskSpaceLevel::Plenty => 25,
         };

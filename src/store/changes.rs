@@ -50,7 +50,7 @@ impl StoreChanges {
     }
 
     /// Returns the ids of the blocks that are stored.
-    pub fn put_blocks(&self) -> impl Iterator<Item = u64> {
+    pub fn added_block_ids(&self) -> impl Iterator<Item = u64> {
         self.block_changes().filter_map(|(id, bytes)| bytes.map(|_| id))
     }
 

@@ -147,7 +147,7 @@ impl DataDir {
                 Err(StoreError::TooNew { path, found, known: IDENTITY_FORMAT_VERSION })
             }
             Err(IdentityDecodeError::Damaged) => {
-                let kept_as = self.free_name(&format!("{IDENTITY_FILE_NAME}.damaged"));
+                let kept_as = self.unused_file_name(&format!("{IDENTITY_FILE_NAME}.damaged"));
                 match self.files.rename(IDENTITY_FILE_NAME, &kept_as) {
                     Ok(()) => Ok(FoundIdentity::Damaged { kept_as: self.path.join(kept_as) }),
                     Err(error) => Err(StoreError::Io { action: "set aside the damaged file", path, error }),
@@ -182,7 +182,7 @@ impl DataDir {
     }
 
     /// Returns `name`, with a number added if a file has that name.
-    pub(super) fn free_name(&self, name: &str) -> String {
+    pub(super) fn unused_file_name(&self, name: &str) -> String {
         let mut names =
             std::iter::once(name.to_owned()).chain((1..).map(|number| format!("{name}.{number}")));
         names.find(|name| !self.files.has(name).unwrap_or_default()).unwrap_or_default()

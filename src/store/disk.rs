@@ -62,7 +62,7 @@ impl DataDirIo {
 
     /// Adds a suffix to the name of a file, so that no node reads or deletes the file.
     pub fn set_aside(&self, name: &str, suffix: &str) -> Result<(), StoreError> {
-        let kept_as = self.dir.free_name(&format!("{name}.{suffix}"));
+        let kept_as = self.dir.unused_file_name(&format!("{name}.{suffix}"));
         self.files().rename(name, &kept_as).map_err(self.failed("set aside", name))
     }
 

@@ -79,7 +79,7 @@ impl StoreWriteEngine {
         };
         if written.is_ok() {
             // The changes are written, whatever happens here. The next `tidy` reports a lasting error.
-            let _ = self.keep_up(changes);
+            let _ = self.compact_in_proportion_to(changes);
         }
         self.refill_reserve();
         written
@@ -89,7 +89,7 @@ impl StoreWriteEngine {
     pub fn write_into_reserve(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
         // The next start writes a few small files.
         let spare = self.disk.dir.reserve.size().saturating_sub(256 << 10);
-        self.with_reserve(spare, |it| it.commit(changes, FsyncMode::Yes))
+        self.with_reserved_disk_space(spare, |it| it.commit(changes, FsyncMode::Yes))
     }
 
     /// Returns whether [`StoreWriteEngine::tidy`] has work.
@@ -101,7 +101,7 @@ impl StoreWriteEngine {
     pub fn tidy(&mut self) -> Result<(), StoreError> {
         let tidied = match self.compact(FreeDiskSpaceLevel::Plenty) {
             Err(error) if caused_by_full_disk(&error) => {
-                self.with_reserve(DISK_RESERVE_BYTES, |it| it.compact(FreeDiskSpaceLevel::Plenty))
+                self.with_reserved_disk_space(DISK_RESERVE_BYTES, |it| it.compact(FreeDiskSpaceLevel::Plenty))
             }
             tidied => tidied,
         };
@@ -110,7 +110,7 @@ impl StoreWriteEngine {
     }
 
     fn write_to_full_volume(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
-        let (added, removed) = self.weigh(changes);
+        let (added, removed) = self.bytes_added_and_removed(changes);
         self.log.settle()?;
         changes
             .block_changes()
@@ -119,7 +119,7 @@ impl StoreWriteEngine {
         self.blocks.remove_empty();
         if self.has_dead_space(FreeDiskSpaceLevel::Scarce) {
             // The write below tells whether this has made enough room.
-            let _ = self.with_reserve(DISK_RESERVE_BYTES, |it| {
+            let _ = self.with_reserved_disk_space(DISK_RESERVE_BYTES, |it| {
                 (0..FULL_DISK_COMPACTION_STEPS_MAX).try_for_each(|_| it.compact(FreeDiskSpaceLevel::Scarce))
             });
         }
@@ -138,14 +138,14 @@ impl StoreWriteEngine {
                 if spare == 0 {
                     return Err(error);
                 }
-                self.with_reserve(bytes.min(spare), |it| it.commit(changes, FsyncMode::Yes))
+                self.with_reserved_disk_space(bytes.min(spare), |it| it.commit(changes, FsyncMode::Yes))
             }
             written => written,
         }
     }
 
     /// Returns the live bytes that the changes add, and those that they remove or replace.
-    fn weigh(&self, changes: &StoreChanges) -> (u64, u64) {
+    fn bytes_added_and_removed(&self, changes: &StoreChanges) -> (u64, u64) {
         let keys = changes.iter().map(|(table, key, value)| {
             let new = value.map_or(0, |value| LogBatch::entry_len(table.0.as_bytes(), key, value));
             (new, self.log.len_of(table.0.as_bytes(), key))
@@ -158,7 +158,7 @@ impl StoreWriteEngine {
     }
 
     /// Compacts in proportion to a write, so that dead space stays bounded without calls of `tidy`.
-    fn keep_up(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
+    fn compact_in_proportion_to(&mut self, changes: &StoreChanges) -> Result<(), StoreError> {
         let written = changes.iter().map(|(table, key, value)| {
             LogBatch::entry_len(table.0.as_bytes(), key, value.unwrap_or_default()) as u64
         });
@@ -168,7 +168,7 @@ impl StoreWriteEngine {
         }
         let appended: usize = changes.block_changes().filter_map(|(_, bytes)| Some(bytes?.len())).sum();
         for _ in 0..appended.div_ceil(1 << 20) {
-            if self.blocks.is_wasteful() {
+            if self.blocks.has_excess_dead_space() {
                 self.compact_blocks(FreeDiskSpaceLevel::Plenty)?;
             }
         }
@@ -176,7 +176,7 @@ impl StoreWriteEngine {
     }
 
     fn has_dead_space(&self, room: FreeDiskSpaceLevel) -> bool {
-        self.blocks.sparsest(room).is_some() || self.log.wants_compaction(room)
+        self.blocks.sparsest_segment_blocks(room).is_some() || self.log.wants_compaction(room)
     }
 
     fn compact(&mut self, room: FreeDiskSpaceLevel) -> Result<(), StoreError> {
@@ -185,7 +185,7 @@ impl StoreWriteEngine {
 
     /// Moves the blocks of the sparsest segment. A damaged block keeps its checksum, so that its reader is told.
     fn compact_blocks(&mut self, room: FreeDiskSpaceLevel) -> Result<(), StoreError> {
-        let Some(ids) = self.blocks.sparsest(room) else { return Ok(()) };
+        let Some(ids) = self.blocks.sparsest_segment_blocks(room) else { return Ok(()) };
         let old: Vec<_> = ids.iter().filter_map(|id| Some((*id, self.blocks.index.get(*id)?))).collect();
         if old.first().is_some_and(|(_, position)| position.segment == self.blocks.last_number()) {
             self.blocks.close();
@@ -234,7 +234,7 @@ impl StoreWriteEngine {
                 self.blocks.close();
                 // Until the log is settled, a start may find the batch, and needs its blocks.
                 if self.log.settle().is_ok() {
-                    self.blocks.cut_off_failed(first);
+                    self.blocks.truncate_failed_write(first);
                     self.blocks.remove_empty();
                 }
             }
@@ -258,7 +258,11 @@ impl StoreWriteEngine {
         batch
     }
 
-    fn with_reserve<T>(&mut self, bytes: u64, work: impl FnOnce(&mut StoreWriteEngine) -> T) -> T {
+    fn with_reserved_disk_space<T>(
+        &mut self,
+        bytes: u64,
+        work: impl FnOnce(&mut StoreWriteEngine) -> T,
+    ) -> T {
         let dir = self.disk.dir.clone();
         dir.reserve.lend(dir.files(), bytes, || work(self))
     }

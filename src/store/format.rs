@@ -130,7 +130,10 @@ fn remove_segments(disk: &DataDirIo) -> Result<(), StoreError> {
 /// Replaces a damaged file `state`. It is copied aside, because without it the segments would not count.
 fn repair(disk: &DataDirIo) -> Result<(), StoreError> {
     let content = disk.files().read(STATE_FORMAT_FILE).map_err(disk.failed("read", STATE_FORMAT_FILE))?;
-    disk.dir.replace(&disk.dir.free_name(&format!("{STATE_FORMAT_FILE}.{DAMAGED_FILE_SUFFIX}")), &content)?;
+    disk.dir.replace(
+        &disk.dir.unused_file_name(&format!("{STATE_FORMAT_FILE}.{DAMAGED_FILE_SUFFIX}")),
+        &content,
+    )?;
     write_format(disk, REPAIRED_STATE_FORMAT_FILE, STORE_FORMAT_VERSION)?;
     disk.files()
         .rename(REPAIRED_STATE_FORMAT_FILE, STATE_FORMAT_FILE)

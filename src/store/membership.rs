@@ -45,7 +45,7 @@ impl StoredMembership {
     }
 
     /// Returns whether a node has begun to join with a directory, and has never run in it.
-    pub fn is_unfinished(dir: &Path) -> bool {
+    pub fn is_join_unfinished(dir: &Path) -> bool {
         let has = |name| OsDirectory(dir.to_owned()).has(name).unwrap_or_default();
         has(JOIN_NONCE_FILE) && !has(MEMBERSHIP_FILE_NAME) && !has(super::names::STATE_FORMAT_FILE)
     }

@@ -100,7 +100,7 @@ impl PackedMap {
     }
 
     /// Removes the first few entries, and calls `visit` with each. Returns their number.
-    pub fn remove_first(&mut self, mut visit: impl FnMut(PackedMapEntry<'_>)) -> usize {
+    pub fn remove_first_entries(&mut self, mut visit: impl FnMut(PackedMapEntry<'_>)) -> usize {
         let Some((_, page)) = self.pages.pop_first() else { return 0 };
         let removed = entries(&page).inspect(|(_, entry)| visit(*entry)).count();
         self.len -= removed;
@@ -202,7 +202,7 @@ mod tests {
                 let (key, flags) = (vec![random(100) as u8; [0, 1, 9, 200][random(4)]], step as u8);
                 let former = model.get(&key).map(|(_, flags)| *flags);
                 match random(40) {
-                    0 => _ = map.remove_first(|it| assert_eq!(model.pop_first().unwrap().0, it.key)),
+                    0 => _ = map.remove_first_entries(|it| assert_eq!(model.pop_first().unwrap().0, it.key)),
                     1..12 => assert_eq!(map.remove(&key), model.remove(&key).and(former)),
                     12..16 => {
                         assert_eq!(map.set_flags(&key, flags).map(|it| it.flags), former);

@@ -113,7 +113,7 @@ impl AuditLog {
             let entries = entries.range::<str, _>(range).rev().map(|(_, (entry, _))| entry);
             found.extend(entries.filter(|entry| filter.admits(entry)).take(limit));
         }
-        found.thin_sort_by(|one, other| other.id.cmp(&one.id));
+        found.small_code_sort_by(|one, other| other.id.cmp(&one.id));
         found.into_iter().take(limit).cloned().collect()
     }
 

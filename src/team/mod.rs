@@ -57,7 +57,7 @@ impl OperatorsAndAuditLog {
 
     /// Returns the entries that no longer count: void operators, and the oldest entries of a full audit log.
     pub fn surplus(&self) -> Vec<(String, Stamp)> {
-        [self.operators.void(), self.audit.surplus()].concat()
+        [self.operators.records_voided_by_removal(), self.audit.surplus()].concat()
     }
 }
 

@@ -154,7 +154,7 @@ impl Operators {
     }
 
     /// Returns the operator of a login that has not ended.
-    pub fn with_login(&self, text: &str, now_ms: u64) -> Option<(Operator, OperatorLogin)> {
+    pub fn find_by_active_login(&self, text: &str, now_ms: u64) -> Option<(Operator, OperatorLogin)> {
         let register = self.0.read();
         let login = OperatorLogin::verified(text, |name| Some(&register.password(name)?.login_key))?;
         let is_open = now_ms < login.expires_ms && !register.logouts.contains(&login.id);
@@ -207,7 +207,7 @@ impl Operators {
     ///
     /// # Errors
     /// It is too short or too long.
-    pub fn check_password(password: &str) -> Result<(), &'static str> {
+    pub fn check_password_length(password: &str) -> Result<(), &'static str> {
         let fits = (8..=200).contains(&password.chars().count());
         if fits { Ok(()) } else { Err("an operator's password has 8 to 200 characters") }
     }
@@ -285,7 +285,7 @@ impl Operators {
     }
 
     /// Returns the records that a removal has voided.
-    pub(super) fn void(&self) -> Vec<(String, Stamp)> {
+    pub(super) fn records_voided_by_removal(&self) -> Vec<(String, Stamp)> {
         let register = self.0.read();
         let void = register.records.iter().filter(|(name, _)| register.record(name).is_none());
         void.map(|(name, (_, stamp))| (format!("{OPERATOR_KEY_PREFIX}{name}"), *stamp)).collect()

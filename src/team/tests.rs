@@ -86,10 +86,10 @@ fn a_login_holds_on_any_node_until_it_ends() {
     show(&other, &add(&one, "ada", VIEWER).1);
     show(&other, &add(&one, "bob", ADMIN).1);
     let (first, second) = (login(&one, "ada", 1), login(&one, "ada", 2));
-    let holds = |text: &str, now_ms| other.operators.with_login(text, now_ms).is_some();
+    let holds = |text: &str, now_ms| other.operators.find_by_active_login(text, now_ms).is_some();
     assert!(holds(&first, 1000) && !holds(&first, 1000 + OPERATOR_LOGIN_TTL_MS));
     assert!(!holds(&first.replacen("ada", "bob", 1), 1000));
-    show(&other, &[Operators::log_out(&other.operators.with_login(&first, 1000).unwrap().1)]);
+    show(&other, &[Operators::log_out(&other.operators.find_by_active_login(&first, 1000).unwrap().1)]);
     assert!(!holds(&first, 1000) && holds(&second, 1000));
     show(&other, &[one.operators.set_password("ada", HASH.to_owned()).unwrap()]);
     assert!(!holds(&second, 1000), "a new password ends all logins");
@@ -104,7 +104,7 @@ fn a_backup_has_tokens_and_passwords_but_no_logins_and_undoes_no_removal() {
     let value = team.operators.back_up(&key).unwrap();
     show(&other, &other.operators.restore(&key, &value).unwrap().unwrap());
     assert!(other.operators.with_token(&token).unwrap().has_password);
-    assert_eq!(other.operators.with_login(&login(&team, "ada", 1), 1000), None);
+    assert_eq!(other.operators.find_by_active_login(&login(&team, "ada", 1), 1000), None);
     show(&team, &team.operators.remove("ada").unwrap());
     assert_eq!(team.operators.restore(&key, &value), Some(Ok(Vec::new())));
 }
@@ -140,8 +140,8 @@ fn a_flood_is_counted_in_few_entries_and_changes_are_never_summed_up() {
         );
         assert!(throttle.handle_entry(request(AuditKind::Change, number, "a"), now).is_some());
     }
-    assert_eq!(throttle.poll_sums(now + Duration::from_secs(9)), []);
-    written.extend(throttle.poll_sums(now + Duration::from_secs(10)));
+    assert_eq!(throttle.poll_summary_entries(now + Duration::from_secs(9)), []);
+    written.extend(throttle.poll_summary_entries(now + Duration::from_secs(10)));
     assert_eq!((written.len(), written.iter().map(|entry| entry.count).sum::<u64>()), (71, 10_000));
     assert_eq!(written[70].address, "(various)");
 }
@@ -180,7 +180,7 @@ fn any_name_of_a_provider_has_a_token_and_a_login() {
         let team = OperatorsAndAuditLog::default();
         let (token, _) = add(&team, name, VIEWER);
         assert_eq!(team.operators.with_token(&token).unwrap().name, name);
-        assert_eq!(team.operators.with_login(&login(&team, name, 1), 1000).unwrap().0.name, name);
+        assert_eq!(team.operators.find_by_active_login(&login(&team, name, 1), 1000).unwrap().0.name, name);
     }
 }
 

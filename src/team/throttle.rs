@@ -56,15 +56,15 @@ impl AuditThrottle {
     }
 
     /// Returns the sums of a window that has ended.
-    pub fn poll_sums(&mut self, now: Instant) -> Vec<AuditEntry> {
+    pub fn poll_summary_entries(&mut self, now: Instant) -> Vec<AuditEntry> {
         match self.began.take_if(|began| now >= *began + AUDIT_THROTTLE_WINDOW) {
-            Some(_) => self.take_sums(),
+            Some(_) => self.take_summary_entries(),
             None => Vec::new(),
         }
     }
 
     /// Returns the sums so far, and begins anew.
-    pub fn take_sums(&mut self) -> Vec<AuditEntry> {
+    pub fn take_summary_entries(&mut self) -> Vec<AuditEntry> {
         std::mem::take(&mut self.kinds).into_values().flat_map(|counted| counted.sums).collect()
     }
 }

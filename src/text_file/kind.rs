@@ -46,24 +46,22 @@ impl TextFileKind {
     /// A password file.
     pub const PASSWORDS: TextFileKind = TextFileKind::new("a file with users", 384 * MIB)
         .with_short_lines()
-        .with("lines", "\n", TextFileKind::MAX_USERS);
+        .with_entry_limit("lines", "\n", TextFileKind::MAX_USERS);
     /// An ACL file.
-    pub const ACL: TextFileKind = TextFileKind::new("an ACL file", 128 * MIB).with_short_lines().with(
-        "lines and topic levels",
-        "\n/",
-        10_000_000,
-    );
+    pub const ACL: TextFileKind = TextFileKind::new("an ACL file", 128 * MIB)
+        .with_short_lines()
+        .with_entry_limit("lines and topic levels", "\n/", 10_000_000);
     /// A file of EMQX whose content is not known yet. JSON may have all users on one line.
     pub const EMQX: TextFileKind = TextFileKind::new("a file of EMQX", TextFileKind::PASSWORDS.max_len);
     /// EMQX's `acl.conf`.
     pub const EMQX_RULES: TextFileKind =
-        TextFileKind::new("EMQX's access rules", 32 * MIB).with("terms", ",{[", 3_000_000);
+        TextFileKind::new("EMQX's access rules", 32 * MIB).with_entry_limit("terms", ",{[", 3_000_000);
     /// The users and roles of Mosquitto's plug-in.
-    pub const DYNAMIC_SECURITY: TextFileKind =
-        TextFileKind::new("a file of dynamic security", 128 * MIB).with("objects", "{", 3_000_000);
+    pub const DYNAMIC_SECURITY: TextFileKind = TextFileKind::new("a file of dynamic security", 128 * MIB)
+        .with_entry_limit("objects", "{", 3_000_000);
     /// A page of a backup. It has at least one session, which may be large.
     pub const BACKUP_PAGE: TextFileKind =
-        TextFileKind::new("a page of a backup", 512 * MIB).with("values", ",", 10_000_000);
+        TextFileKind::new("a page of a backup", 512 * MIB).with_entry_limit("values", ",", 10_000_000);
     /// A password or a command on standard input, or the first line of a backup.
     pub const LINE: TextFileKind = TextFileKind::new("such a line", MIB);
     /// The payload of a message.
@@ -77,7 +75,7 @@ impl TextFileKind {
         TextFileKind { max_line_len: MIB, ..self }
     }
 
-    const fn with(self, name: &'static str, signs: &'static str, max: usize) -> TextFileKind {
+    const fn with_entry_limit(self, name: &'static str, signs: &'static str, max: usize) -> TextFileKind {
         TextFileKind { entries: Some(TextFileEntryLimit { name, signs, max }), ..self }
     }
 
@@ -96,10 +94,14 @@ impl TextFileKind {
     }
 
     pub(super) fn check_len(self, len: usize) -> Result<(), TextLimitExceeded> {
-        if len > self.max_len { Err(self.excess(None, self.max_len >> 20, "MiB")) } else { Ok(()) }
+        if len > self.max_len {
+            Err(self.limit_exceeded_error(None, self.max_len >> 20, "MiB"))
+        } else {
+            Ok(())
+        }
     }
 
-    fn excess(self, line: Option<usize>, max: usize, unit: &'static str) -> TextLimitExceeded {
+    fn limit_exceeded_error(self, line: Option<usize>, max: usize, unit: &'static str) -> TextLimitExceeded {
         TextLimitExceeded { line, max, unit, kind: self.name }
     }
 }
@@ -143,7 +145,7 @@ impl TextLimitMeter {
         if let Some(TextFileEntryLimit { name, signs, max }) = self.kind.entries {
             self.entries += signs.chars().map(|sign| piece.matches(sign).count()).sum::<usize>();
             if self.entries > max {
-                return Err(self.kind.excess(None, max, name));
+                return Err(self.kind.limit_exceeded_error(None, max, name));
             }
         }
         if self.kind.max_line_len < self.kind.max_len {
@@ -160,7 +162,7 @@ impl TextLimitMeter {
     fn lengthen_line(&mut self, bytes: usize) -> Result<(), TextLimitExceeded> {
         self.line_len += bytes;
         match self.line_len > self.kind.max_line_len {
-            true => Err(self.kind.excess(Some(self.line), self.kind.max_line_len >> 20, "MiB")),
+            true => Err(self.kind.limit_exceeded_error(Some(self.line), self.kind.max_line_len >> 20, "MiB")),
             false => Ok(()),
         }
     }

@@ -81,8 +81,8 @@ impl<V: Default> FilterIndex<V> {
         let mut id = root;
         for level in filter.levels() {
             id = match level {
-                Level::Literal(text) if is_variable(text) => self.variable(id, text),
-                Level::Literal(text) => self.literal(id, text),
+                Level::Literal(text) if is_variable(text) => self.get_or_add_variable_child(id, text),
+                Level::Literal(text) => self.get_or_add_literal_child(id, text),
                 Level::SingleLevel if self.tree[id].single_level != TREE_ROOT_NODE => {
                     self.tree[id].single_level
                 }
@@ -102,7 +102,7 @@ impl<V: Default> FilterIndex<V> {
         &mut self.tree[id].value
     }
 
-    fn literal(&mut self, parent: NodeId, text: &str) -> NodeId {
+    fn get_or_add_literal_child(&mut self, parent: NodeId, text: &str) -> NodeId {
         let hash = self.hasher.level(text);
         self.tree.child(parent, text, hash).unwrap_or_else(|| {
             let child = self.tree.add_child(parent, text, hash);
@@ -112,7 +112,7 @@ impl<V: Default> FilterIndex<V> {
     }
 
     /// No level contains a `/`, so a `/` before the text tells a variable level from an equal literal one.
-    fn variable(&mut self, parent: NodeId, text: &str) -> NodeId {
+    fn get_or_add_variable_child(&mut self, parent: NodeId, text: &str) -> NodeId {
         let key = format!("/{text}");
         let hash = self.hasher.level(&key);
         self.tree.child(parent, &key, hash).unwrap_or_else(|| {
@@ -140,7 +140,7 @@ impl<V: Default> FilterIndex<V> {
             let wildcards = !(is_first && is_system(level));
             let hash = if let Level::Literal(text) = level { self.hasher.level(text) } else { 0 };
             for &id in &reached {
-                self.count_look();
+                self.count_node_visit();
                 let node = &self.tree[id];
                 if wildcards && let Some(found) = accept(&self.tree[node.multi_level].value) {
                     return Some(found);
@@ -151,7 +151,7 @@ impl<V: Default> FilterIndex<V> {
                 match level {
                     Level::Literal(text) => {
                         next.extend(self.tree.child(id, text, hash));
-                        next.extend(self.variables(id, text, is_first, fill));
+                        next.extend(self.matching_variable_children(id, text, is_first, fill));
                     }
                     // A topic has at least one level, so +/# matches all topics that # matches.
                     Level::MultiLevel if is_first => {
@@ -169,7 +169,7 @@ impl<V: Default> FilterIndex<V> {
             std::mem::swap(&mut reached, &mut next);
             next.clear();
         }
-        reached.into_iter().find_map(|id| self.accept_end(id, &mut accept))
+        reached.into_iter().find_map(|id| self.accept_filters_ending_at(id, &mut accept))
     }
 
     /// Passes the values of filters that match any topic of a filter with these `levels` to `accept`, until it returns
@@ -188,7 +188,7 @@ impl<V: Default> FilterIndex<V> {
             roots.iter().map(|&root| FilterSearchStep::Below(root, 0)).collect();
         let mut looks = 0;
         while let Some(step) = steps.pop() {
-            self.count_look();
+            self.count_node_visit();
             looks += 1;
             if looks > looks_max {
                 return Err(FilterSearchLimitExceeded);
@@ -206,7 +206,7 @@ impl<V: Default> FilterIndex<V> {
             };
             let node = &self.tree[id];
             let Some(&level) = levels.get(depth) else {
-                match self.accept_end(id, &mut accept) {
+                match self.accept_filters_ending_at(id, &mut accept) {
                     Some(found) => return Ok(Some(found)),
                     None => continue,
                 }
@@ -221,7 +221,7 @@ impl<V: Default> FilterIndex<V> {
                 Level::Literal(text) => {
                     let hash = self.hasher.level(text);
                     let children = self.tree.child(id, text, hash).into_iter();
-                    let children = children.chain(self.variables(id, text, is_first, fill));
+                    let children = children.chain(self.matching_variable_children(id, text, is_first, fill));
                     steps.extend(children.map(|child| FilterSearchStep::Below(child, below)));
                 }
                 Level::SingleLevel | Level::MultiLevel => {
@@ -250,20 +250,20 @@ impl<V: Default> FilterIndex<V> {
     }
 
     #[inline]
-    fn count_look(&self) {
+    fn count_node_visit(&self) {
         #[cfg(test)]
         self.looks.fetch_add(1, Ordering::Relaxed);
     }
 
     /// Handles the end of the levels: the filter that ends at this node matches, and so does the one that continues
     /// with `#`.
-    fn accept_end<R>(&self, id: NodeId, accept: &mut impl FnMut(&V) -> Option<R>) -> Option<R> {
+    fn accept_filters_ending_at<R>(&self, id: NodeId, accept: &mut impl FnMut(&V) -> Option<R>) -> Option<R> {
         let node = &self.tree[id];
         accept(&node.value).or_else(|| accept(&self.tree[node.multi_level].value))
     }
 
     /// Returns the variable children of a node that stand for this text.
-    fn variables(
+    fn matching_variable_children(
         &self,
         parent: NodeId,
         text: &str,
@@ -273,11 +273,13 @@ impl<V: Default> FilterIndex<V> {
         let first = Some(self.tree[parent].first_variable).filter(|&id| id != TREE_ROOT_NODE);
         let all =
             std::iter::successors(first, |&id| Some(self.tree[id].next).filter(|&id| id != TREE_ROOT_NODE));
-        all.filter(move |&id| self.filled(id, is_first, fill).is_some_and(|filled| filled == text))
+        all.filter(move |&id| {
+            self.expand_variable_level(id, is_first, fill).is_some_and(|filled| filled == text)
+        })
     }
 
     /// Returns the text that a variable child stands for. A name cannot add a `$` at the beginning of a topic.
-    fn filled(&self, id: NodeId, is_first: bool, fill: Fill<'_>) -> Option<SmolStr> {
+    fn expand_variable_level(&self, id: NodeId, is_first: bool, fill: Fill<'_>) -> Option<SmolStr> {
         let text = self.tree.level(id).strip_prefix('/')?;
         fill(text).filter(|filled| !(is_first && filled.starts_with('$') && !text.starts_with('$')))
     }
@@ -285,7 +287,9 @@ impl<V: Default> FilterIndex<V> {
     fn is_matched_by_wildcard(&self, id: NodeId, is_first: bool, fill: Fill<'_>) -> bool {
         let text = self.tree.level(id);
         match text.starts_with('/') {
-            true => self.filled(id, is_first, fill).is_some_and(|text| !(is_first && text.starts_with('$'))),
+            true => self
+                .expand_variable_level(id, is_first, fill)
+                .is_some_and(|text| !(is_first && text.starts_with('$'))),
             false => !(is_first && text.starts_with('$')),
         }
     }

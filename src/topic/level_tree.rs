@@ -90,7 +90,7 @@ impl<N: Default> TopicLevelTree<N> {
             let node = &self.nodes[edge.child as usize];
             edge.hash == hash && node.parent == parent && node.level == level
         };
-        self.edges.find(hash.spread(), is_it).map(|edge| edge.child)
+        self.edges.find(hash.hash_for_table(), is_it).map(|edge| edge.child)
     }
 
     /// Adds a node and the edge to it, which must not exist yet. `hash` is the hash of the level.
@@ -98,7 +98,9 @@ impl<N: Default> TopicLevelTree<N> {
         let child = self.add_unlinked(parent, level);
         self.nodes[parent as usize].edges += 1;
         let hash = TopicTreeEdgeHash::of(parent, hash);
-        self.edges.insert_unique(hash.spread(), TopicTreeEdge { hash, child }, |edge| edge.hash.spread());
+        self.edges.insert_unique(hash.hash_for_table(), TopicTreeEdge { hash, child }, |edge| {
+            edge.hash.hash_for_table()
+        });
         child
     }
 
@@ -120,7 +122,7 @@ impl<N: Default> TopicLevelTree<N> {
     pub(crate) fn remove(&mut self, hasher: &LevelHasher, id: NodeId) {
         let node = &self.nodes[id as usize];
         let (parent, hash) = (node.parent, TopicTreeEdgeHash::of(node.parent, hasher.level(&node.level)));
-        if let Ok(edge) = self.edges.find_entry(hash.spread(), |other| other.child == id) {
+        if let Ok(edge) = self.edges.find_entry(hash.hash_for_table(), |other| other.child == id) {
             edge.remove();
             self.nodes[parent as usize].edges -= 1;
         }
@@ -157,7 +159,7 @@ impl TopicTreeEdgeHash {
     }
 
     /// Returns the hash with the bits that the table uses: the lowest and the highest ones.
-    fn spread(self) -> u64 {
+    fn hash_for_table(self) -> u64 {
         u64::from(self.0).wrapping_mul(0x9E37_79B9_7F4A_7C15)
     }
 }

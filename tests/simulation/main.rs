@@ -18,7 +18,7 @@
 //! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`readings`] | are a steady load for such tests |
-//! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
+//! | [`poison_isolation_time`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
 

@@ -97,7 +97,7 @@ impl MemberAdmission {
     }
 
     /// Checks a message, and removes ids that are not admitted.
-    pub(super) fn vet<'a>(
+    pub(super) fn check_and_filter<'a>(
         &mut self,
         message: &'a [u8],
         from: Option<SocketAddr>,
@@ -106,18 +106,18 @@ impl MemberAdmission {
         match head {
             [.., kind @ (SYN | SYN_ACK)] => {
                 let (entries, rest) = digest(body)?;
-                self.vet_rest(*kind, rest)?;
-                Ok(self.vet_digest(message, &entries, rest, from))
+                self.check_after_digest(*kind, rest)?;
+                Ok(self.filter_digest(message, &entries, rest, from))
             }
             [.., ACK] => {
-                self.vet_rest(ACK, body)?;
+                self.check_after_digest(ACK, body)?;
                 Ok(AdmittedMessage { message: Cow::Borrowed(message), refused: 0 })
             }
             _ => Err(Rejection::Malformed),
         }
     }
 
-    fn vet_rest(&self, kind: u8, mut rest: &[u8]) -> Result<(), Rejection> {
+    fn check_after_digest(&self, kind: u8, mut rest: &[u8]) -> Result<(), Rejection> {
         if kind != SYN {
             return check_delta_blocks(rest);
         }
@@ -125,7 +125,7 @@ impl MemberAdmission {
         if cluster == self.cluster { Ok(()) } else { Err(Rejection::OtherCluster) }
     }
 
-    fn vet_digest<'a>(
+    fn filter_digest<'a>(
         &mut self,
         message: &'a [u8],
         entries: &[DigestEntry<'a>],
@@ -140,7 +140,7 @@ impl MemberAdmission {
         let mut kept: Vec<&DigestEntry> =
             entries.iter().filter(|entry| !self.is_excluded(&entry.id)).collect();
         let wanted = kept.len();
-        kept.retain(|entry| self.lets_in(&entry.id));
+        kept.retain(|entry| self.try_admit_id(&entry.id));
         let refused = wanted - kept.len();
         if kept.len() == entries.len() {
             return AdmittedMessage { message: Cow::Borrowed(message), refused };
@@ -154,7 +154,7 @@ impl MemberAdmission {
     }
 
     /// Returns whether chitchat may have this id, and counts it if so.
-    pub(super) fn lets_in(&mut self, id: &ChitchatId) -> bool {
+    pub(super) fn try_admit_id(&mut self, id: &ChitchatId) -> bool {
         if self.known.contains(id) {
             return true;
         }
@@ -262,16 +262,16 @@ mod tests {
     #[test]
     fn members_beyond_the_limit_are_refused_and_known_ones_stay() {
         let mut admission = admission();
-        assert_eq!(admission.vet(&syn("c", &members(0..MAX_MEMBERS)), None).unwrap().refused, 0);
+        assert_eq!(admission.check_and_filter(&syn("c", &members(0..MAX_MEMBERS)), None).unwrap().refused, 0);
         let message = syn("c", &members(MAX_MEMBERS - 1..MAX_MEMBERS + 2));
-        let admitted = admission.vet(&message, None).unwrap();
+        let admitted = admission.check_and_filter(&message, None).unwrap();
         assert_eq!(admitted.refused, 2);
         assert_eq!(admitted.message, syn("c", &members(MAX_MEMBERS - 1..MAX_MEMBERS)));
         // A restarted member is no additional one.
-        assert_eq!(admission.vet(&syn("c", &[id("n0@h", 2)]), None).unwrap().refused, 0);
+        assert_eq!(admission.check_and_filter(&syn("c", &[id("n0@h", 2)]), None).unwrap().refused, 0);
         let left = members(1..MAX_MEMBERS);
         admission.retain_known(left.iter());
-        assert_eq!(admission.vet(&syn("c", &members(600..601)), None).unwrap().refused, 0);
+        assert_eq!(admission.check_and_filter(&syn("c", &members(600..601)), None).unwrap().refused, 0);
     }
 
     #[test]
@@ -279,16 +279,20 @@ mod tests {
         let mut admission = admission();
         let long: Vec<ChitchatId> = (0..300).map(|n| id(&format!("{n}@{}", "h".repeat(240)), 1)).collect();
         let message = syn("c", &long[..200]);
-        assert!(admission.vet(&message, None).unwrap().refused > 0);
+        assert!(admission.check_and_filter(&message, None).unwrap().refused > 0);
         assert!(admission.digest_len <= MAX_DIGEST_LEN);
     }
 
     #[test]
     fn invalid_names_and_other_clusters_are_refused() {
         let mut admission = admission();
-        assert_eq!(admission.vet(&syn("c", &[id("nobody", 1)]), None).unwrap().refused, 1);
-        assert_eq!(admission.vet(&syn("d", &[]), None).err(), Some(Rejection::OtherCluster));
-        assert_eq!(admission.vet(&[0x53, 0xb0, 0, 3], None).err(), Some(Rejection::Malformed), "BadCluster");
+        assert_eq!(admission.check_and_filter(&syn("c", &[id("nobody", 1)]), None).unwrap().refused, 1);
+        assert_eq!(admission.check_and_filter(&syn("d", &[]), None).err(), Some(Rejection::OtherCluster));
+        assert_eq!(
+            admission.check_and_filter(&[0x53, 0xb0, 0, 3], None).err(),
+            Some(Rejection::Malformed),
+            "BadCluster"
+        );
     }
 
     #[test]
@@ -299,10 +303,13 @@ mod tests {
             message.push(0);
             message
         };
-        assert!(admission().vet(&ack(MAX_DELTA_BLOCKS), None).is_ok());
-        assert_eq!(admission().vet(&ack(MAX_DELTA_BLOCKS + 1), None).err(), Some(Rejection::TooLarge));
+        assert!(admission().check_and_filter(&ack(MAX_DELTA_BLOCKS), None).is_ok());
         assert_eq!(
-            admission().vet(&[0x53, 0xb0, 0, ACK, 2, 9, 0, 1], None).err(),
+            admission().check_and_filter(&ack(MAX_DELTA_BLOCKS + 1), None).err(),
+            Some(Rejection::TooLarge)
+        );
+        assert_eq!(
+            admission().check_and_filter(&[0x53, 0xb0, 0, ACK, 2, 9, 0, 1], None).err(),
             Some(Rejection::Malformed)
         );
     }
@@ -311,8 +318,8 @@ mod tests {
         #[test]
         fn arbitrary_bytes_do_no_harm(kind in 0_u8..5, bytes in vec(any::<u8>(), 0..200)) {
             let message = [&[0x53, 0xb0, 0, kind], &bytes[..]].concat();
-            let _ = admission().vet(&message, None);
-            let _ = admission().vet(&bytes, None);
+            let _ = admission().check_and_filter(&message, None);
+            let _ = admission().check_and_filter(&bytes, None);
         }
     }
 }

@@ -165,23 +165,23 @@ impl DatagramCodec {
             let Ok((notice, [])) = postcard::take_from_bytes(message) else {
                 return Err(Rejection::Malformed);
             };
-            if matches!(&notice, MembershipNotice::Keys(push) if !self.admission.lets_in(&push.id())) {
-                self.complain(from, 1, now);
+            if matches!(&notice, MembershipNotice::Keys(push) if !self.admission.try_admit_id(&push.id())) {
+                self.log_refused_members(from, 1, now);
                 return Ok(None);
             }
             return Ok(Some(MembershipMessage::Notice(notice)));
         }
-        let admitted = self.admission.vet(message, address)?;
+        let admitted = self.admission.check_and_filter(message, address)?;
         let message =
             ChitchatMessage::deserialize(&mut &*admitted.message).map_err(|_| Rejection::Malformed)?;
         let refused = admitted.refused;
         if refused > 0 {
-            self.complain(from, refused, now);
+            self.log_refused_members(from, refused, now);
         }
         Ok(Some(MembershipMessage::Exchange(message)))
     }
 
-    fn complain(&mut self, from: &dyn Display, refused: usize, now: Instant) {
+    fn log_refused_members(&mut self, from: &dyn Display, refused: usize, now: Instant) {
         self.counters.refused(refused as u64);
         if may_log(&mut self.complained, now) {
             tracing::error!(

@@ -55,7 +55,7 @@ impl GossipCounters {
         self.outgoing.count_one(len);
     }
 
-    pub(super) fn not_sent(&self) {
+    pub(super) fn count_send_failure(&self) {
         self.send_dropped.fetch_add(1, Ordering::Relaxed);
     }
 

@@ -195,7 +195,7 @@ impl MembershipDriver {
 
     async fn do_due_work(&mut self, session: &ChitchatSession, now: Instant) -> Result<(), ChitchatFailed> {
         if self.shared.ways_changed.swap(false, Ordering::AcqRel) {
-            self.read_ways(now);
+            self.refresh_member_connections(now);
         }
         if self.heartbeats.poll_timeout().is_some_and(|at| at <= now) {
             self.heartbeat_partners(now).into_iter().for_each(|address| session.gossip(address));
@@ -220,7 +220,7 @@ impl MembershipDriver {
                     session::own_keys_changed_after(it, after, way != Some(MemberConnectionKind::Link))
                 })
                 .await?;
-            self.partner(to)
+            self.exchange_partner_for(to)
                 .inspect(|to| self.send(*to, None, &MembershipMessage::Notice(MembershipNotice::Keys(keys))));
         }
         self.exchanges.poll_partner(pause, now).inspect(|partner| session.gossip((*partner).into()));
@@ -232,7 +232,7 @@ impl MembershipDriver {
             self.shared.detector().handle_traffic(id, at, now);
         }
         self.shared.detector().handle_timeout(now);
-        self.follow_detector(None, now);
+        self.process_detector_output(None, now);
         Ok(())
     }
 
@@ -251,10 +251,10 @@ impl MembershipDriver {
                 session.handle_message(from.into(), message);
             }
             Some(MembershipMessage::Notice(MembershipNotice::Probe(packet))) => {
-                packet.living().for_each(|id| self.shared.codec().admission.readmit(id));
+                packet.members_claimed_alive().for_each(|id| self.shared.codec().admission.readmit(id));
                 let summary = || StateHashes { members: self.hash, application: self.links.summary() };
                 self.shared.detector().handle_packet(packet, sender.is_none(), &summary, now());
-                self.follow_detector(Some((from, sender)), now());
+                self.process_detector_output(Some((from, sender)), now());
             }
             Some(MembershipMessage::Notice(MembershipNotice::Keys(push))) => {
                 let (generation, after, wants_receipt) = (push.generation, push.after, push.wants_receipt);
@@ -283,7 +283,11 @@ impl MembershipDriver {
     }
 
     /// Handles the detector's events and sends its packets. `back` is the origin of the packet that it has just handled.
-    fn follow_detector(&mut self, back: Option<(GossipPartner, Option<&IncarnationId>)>, now: Instant) {
+    fn process_detector_output(
+        &mut self,
+        back: Option<(GossipPartner, Option<&IncarnationId>)>,
+        now: Instant,
+    ) {
         let shared = self.shared.clone();
         for event in std::iter::from_fn(|| shared.detector().poll_event()) {
             match event {
@@ -291,15 +295,15 @@ impl MembershipDriver {
                     self.is_stale = true;
                     match (former, health) {
                         (MemberLiveness::Alive | MemberLiveness::Suspect, MemberLiveness::Dead) => {
-                            self.tell(id, LinkNews::Dead)
+                            self.report_link_news(id, LinkNews::Dead)
                         }
                         (MemberLiveness::Dead, MemberLiveness::Alive) => self.want_exchange(id),
                         _ => {}
                     }
                 }
-                DetectorEvent::Doubt(id) => self.tell(id, LinkNews::Doubt),
-                DetectorEvent::Reached(id) => self.tell(id, LinkNews::Reached),
-                DetectorEvent::Summary(id, summary) => self.compare(id, summary, now),
+                DetectorEvent::Doubt(id) => self.report_link_news(id, LinkNews::Doubt),
+                DetectorEvent::Reached(id) => self.report_link_news(id, LinkNews::Reached),
+                DetectorEvent::Summary(id, summary) => self.compare_state_hashes(id, summary, now),
                 DetectorEvent::Stranger => back.into_iter().for_each(|(from, _)| self.exchanges.want(from)),
             }
         }
@@ -318,7 +322,7 @@ impl MembershipDriver {
     }
 
     /// Compares a member's summary with that of this node, and repairs a difference that lasts.
-    fn compare(&mut self, id: MemberId, theirs: StateHashes, now: Instant) {
+    fn compare_state_hashes(&mut self, id: MemberId, theirs: StateHashes, now: Instant) {
         let application = theirs.application ^ self.links.summary();
         let Some(KnownMember { trickles, .. }) = self.members.get_mut(&id) else { return };
         let mut detector = self.shared.detector();
@@ -342,20 +346,20 @@ impl MembershipDriver {
                 .filter(|(_, (_, way))| way.kind == MemberConnectionKind::Link)
                 .map(|(it, _)| *it);
             let peer = linked.min_by_key(|it| (*it != id, it.hash_with(application.into())));
-            self.tell(peer.unwrap_or(id), LinkNews::Differs);
+            self.report_link_news(peer.unwrap_or(id), LinkNews::Differs);
         }
     }
 
     fn want_exchange(&mut self, with: MemberId) {
-        self.partner(with).into_iter().for_each(|partner| self.exchanges.want(partner));
+        self.exchange_partner_for(with).into_iter().for_each(|partner| self.exchanges.want(partner));
     }
 
-    fn tell(&self, id: MemberId, news: LinkNews) {
+    fn report_link_news(&self, id: MemberId, news: LinkNews) {
         self.incarnation_id(id).inspect(|incarnation_id| self.links.handle_news(incarnation_id, news));
     }
 
     /// Returns how keys get to a member: on the way if there is one, because that repeats lost packets.
-    fn partner(&self, id: MemberId) -> Option<GossipPartner> {
+    fn exchange_partner_for(&self, id: MemberId) -> Option<GossipPartner> {
         let by_datagram = || Some(GossipPartner::Datagram(self.members.get(&id)?.address));
         self.ways.contains_key(&id).then_some(GossipPartner::Way(id)).or_else(by_datagram)
     }
@@ -379,7 +383,7 @@ impl MembershipDriver {
                 codec.encode(message, |datagram| match self.config.socket.try_send_to(datagram, to) {
                     Ok(()) => counters.sent(datagram.len()),
                     Err(error) => {
-                        counters.not_sent();
+                        counters.count_send_failure();
                         tracing::debug!(%to, %error, "a gossip datagram was not sent");
                     }
                 })

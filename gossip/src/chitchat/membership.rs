@@ -253,7 +253,7 @@ impl Membership {
 
     /// Probes a member at once, because an answer on its link is late.
     pub fn doubt(&self, member: &IncarnationId) {
-        self.shared.detector().handle_doubt(MemberId::of(member), now());
+        self.shared.detector().handle_check_request(MemberId::of(member), now());
         self.shared.wake.notify_one();
     }
 

@@ -121,8 +121,8 @@ impl MembershipObserver {
         let removed =
             self.members.iter_mut().filter(|(incarnation_id, _)| !speaking.contains_key(incarnation_id));
         removed.for_each(|(_, member)| member.stored_since = None);
-        speaking.into_values().for_each(|sighting| self.see(sighting));
-        self.judge();
+        speaking.into_values().for_each(|sighting| self.record_sighting(sighting));
+        self.update_liveness_and_conflicts();
         let times = self.members.values().flat_map(|member| member.deadlines(self.forget_after));
         self.due = times.flatten().filter(|at| *at > now).min();
     }
@@ -134,8 +134,9 @@ impl MembershipObserver {
 
     /// Returns the members that chitchat still has after they have been dead for half of `forget_after`.
     pub(super) fn long_dead(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
-        let is_due =
-            move |member: &ObservedMember| member.removal(self.forget_after).is_some_and(|at| at <= now);
+        let is_due = move |member: &ObservedMember| {
+            member.removal_deadline(self.forget_after).is_some_and(|at| at <= now)
+        };
         self.members
             .iter()
             .filter(move |(_, member)| is_due(member))
@@ -166,7 +167,7 @@ impl MembershipObserver {
         Some(observation)
     }
 
-    fn see(&mut self, sighting: MemberSighting) {
+    fn record_sighting(&mut self, sighting: MemberSighting) {
         let now = self.now;
         let seen = (sighting.generation, sighting.version);
         let member = self.members.entry(sighting.replica).or_insert_with(|| ObservedMember {
@@ -194,7 +195,7 @@ impl MembershipObserver {
     }
 
     /// Decides which members are alive, and which names are in use twice.
-    fn judge(&mut self) {
+    fn update_liveness_and_conflicts(&mut self) {
         let now = self.now;
         let mut newest: BTreeMap<NodeName, Incarnation> = BTreeMap::new();
         newest.insert(self.me.name.clone(), self.me.incarnation);
@@ -238,7 +239,7 @@ impl ObservedMember {
     }
 
     /// Returns when chitchat is to lose the member.
-    fn removal(&self, forget_after: Duration) -> Option<Instant> {
+    fn removal_deadline(&self, forget_after: Duration) -> Option<Instant> {
         Some(
             self.dead_since?.checked_add(forget_after / 2)?.max(self.stored_since? + REAPPEARED_MEMBER_GRACE),
         )
@@ -248,7 +249,7 @@ impl ObservedMember {
         [
             (!self.emitted).then(|| self.first_seen + NEW_MEMBER_REPORT_DELAY),
             self.superseded_since.map(|since| since + NODE_NAME_CONFLICT_AFTER),
-            self.removal(forget_after),
+            self.removal_deadline(forget_after),
             self.dead_since.and_then(|since| since.checked_add(forget_after)),
         ]
     }

@@ -104,7 +104,7 @@ impl Network {
 
 impl NetworkState {
     /// Draws a random number (splitmix64).
-    fn draw(&mut self, below: u64) -> u64 {
+    fn random_below(&mut self, below: u64) -> u64 {
         self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.random;
         z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -123,18 +123,18 @@ impl Datagrams for SimulatedSocket {
         let mut state = self.network.0.lock().unwrap();
         state.longest = state.longest.max(datagram.len());
         state.recorded.iter_mut().for_each(|all| all.push(datagram.to_vec()));
-        let lost = state.draw(100) < state.loss_percent
+        let lost = state.random_below(100) < state.loss_percent
             || state.cut.contains(&self.address)
             || state.cut.contains(&to)
             || state.severed.contains(&(self.address, to));
         let Some(inbox) = state.sockets.get(&to).filter(|_| !lost).cloned() else { return Ok(()) };
-        let copies = if state.draw(100) < state.harm_percent { 2 } else { 1 };
+        let copies = if state.random_below(100) < state.harm_percent { 2 } else { 1 };
         for _ in 0..copies {
-            let delay = Duration::from_millis(1 + state.draw(20));
+            let delay = Duration::from_millis(1 + state.random_below(20));
             let (from, inbox, mut datagram) = (self.address, inbox.clone(), datagram.to_vec());
-            if state.draw(100) < state.harm_percent {
-                let position = state.draw(datagram.len() as u64) as usize;
-                datagram[position] ^= 1 << state.draw(8);
+            if state.random_below(100) < state.harm_percent {
+                let position = state.random_below(datagram.len() as u64) as usize;
+                datagram[position] ^= 1 << state.random_below(8);
             }
             tokio::spawn(async move {
                 tokio::time::sleep(delay).await;

@@ -42,7 +42,7 @@ impl StagedLaneChanges {
 
         let unlisted = |elements: &DotMap| -> Vec<u64> {
             let covered = elements.between(piece.from.covered, piece.to.covered);
-            covered.map(|(dot, _)| dot).filter(|dot| !piece.lists(*dot)).collect()
+            covered.map(|(dot, _)| dot).filter(|dot| !piece.lists_as_live(*dot)).collect()
         };
         self.removed.extend(unlisted(lane));
         unlisted(&self.added).into_iter().for_each(|dot| self.forget(dot));

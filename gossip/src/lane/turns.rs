@@ -17,12 +17,12 @@ pub(super) struct LaneVisibility {
 
 impl Lane {
     /// Returns the element of a dot that counts.
-    pub(crate) fn counting(&self, dot: u64) -> Option<&Element> {
+    pub(crate) fn visible_element(&self, dot: u64) -> Option<&Element> {
         self.elements.get(dot).or_else(|| self.turns.early.get(dot)).filter(|_| dot > self.turns.withdrawn)
     }
 
     /// Returns the dots that count and their elements, ascending.
-    pub(crate) fn all_counting(&self) -> impl Iterator<Item = (u64, &Element)> {
+    pub(crate) fn visible_elements(&self) -> impl Iterator<Item = (u64, &Element)> {
         [&self.turns.early, &self.elements]
             .into_iter()
             .flat_map(|it| it.between(self.turns.withdrawn, u64::MAX))
@@ -35,7 +35,7 @@ impl Lane {
     }
 
     /// Lets a piece that was just staged count, if it belongs to the first interval. Returns the change.
-    pub(crate) fn count_piece(&mut self, piece: &Interval) -> Change {
+    pub(crate) fn make_piece_visible(&mut self, piece: &Interval) -> Change {
         let Some(staged) = self.staged.as_ref().filter(|_| self.seq == 0) else { return Change::default() };
         let early = &mut self.turns.early;
         let mut change = difference(early, &staged.added, piece.from.covered, piece.to.covered);
@@ -59,8 +59,9 @@ impl Lane {
 
     /// Lets the first `max` elements count no longer, if there are more. Returns the change.
     pub(crate) fn withdraw(&mut self, max: usize) -> Option<Change> {
-        let (next, _) = self.all_counting().nth(max)?;
-        let removed = self.all_counting().take(max).map(|(dot, element)| (dot, element.clone())).collect();
+        let (next, _) = self.visible_elements().nth(max)?;
+        let removed =
+            self.visible_elements().take(max).map(|(dot, element)| (dot, element.clone())).collect();
         self.turns.withdrawn = next - 1;
         Some(Change { added: Vec::new(), removed })
     }

@@ -83,13 +83,13 @@ impl Node {
     pub fn allow_beats(&mut self, _peer: &IncarnationId) {}
 
     /// Requests the lanes that the greeting of a new link has left out, if this node may lack them.
-    pub(super) fn complete_greeting(&mut self, peer: &IncarnationId, hello: &Hello) {
+    pub(super) fn request_lanes_not_in_hello(&mut self, peer: &IncarnationId, hello: &Hello) {
         if digest_has_all_lanes(hello) {
             return;
         }
         // A newcomer asks for all lanes. A node that meets a member that was away does so, too.
         if self.links.len() == 1 {
-            self.ask_everything(peer);
+            self.request_all_lanes(peer);
         } else if self.members.get_mut(peer).is_some_and(|member| std::mem::take(&mut member.returned)) {
             self.beat_state.returned = Some(peer.clone());
         }
@@ -105,7 +105,7 @@ impl Node {
             full_partner = self.next_peer(self.beat_state.full_partner.as_ref());
             self.beat_state.full_partner.clone_from(&full_partner);
         }
-        let beat = self.beat_state.beat(&report);
+        let beat = self.beat_state.update_reported_links(&report);
         let needs_report = self.links.values().any(|link| link.exchange.needs_report);
         let brief = needs_report.then(|| Arc::new(self.digest(u64::MAX, report.clone())));
         let told =
@@ -136,9 +136,9 @@ impl Node {
     }
 
     /// Asks a member that has returned since the last round for all lanes.
-    pub(super) fn ask_returned(&mut self) {
+    pub(super) fn request_returned_member_lanes(&mut self) {
         if let Some(returned) = self.beat_state.returned.take() {
-            self.ask_everything(&returned);
+            self.request_all_lanes(&returned);
         }
     }
 
@@ -154,9 +154,9 @@ impl Node {
     /// Asks one of the `silent` peers for a full digest. A change waits for them, because they have not named a lane
     /// since their links came up or since their turn. In a small cluster every peer names all lanes. In a large one
     /// this saves waiting for the next turn; one peer is asked in a round.
-    pub(super) fn ask_silent(&mut self, silent: &BTreeSet<IncarnationId>) {
+    pub(super) fn request_silent_peer_digest(&mut self, silent: &BTreeSet<IncarnationId>) {
         let round = self.digest_round;
-        let silent = Vec::from_iter(silent.iter().filter(|peer| !self.ask_quietly(peer)));
+        let silent = Vec::from_iter(silent.iter().filter(|peer| !self.request_heads_on_quiet_link(peer)));
         if self.beat_state.asked_round == Some(round) {
             return;
         }
@@ -167,7 +167,7 @@ impl Node {
             })
         };
         if let Some(peer) = silent.into_iter().find(may_be_asked) {
-            self.ask_everything(peer);
+            self.request_all_lanes(peer);
         }
     }
 
@@ -190,11 +190,11 @@ impl Node {
             self.outbox.push_back((from.clone(), PendingMessage::Message(ask)));
         } else {
             if !beat.changed.is_empty() {
-                self.pass_on_newcomer(from, now);
+                self.forward_new_peer_lanes(from, now);
             }
             // The peer may lack the last pushes on the links that it has lost.
             if self.is_quiet(from) && beat.gone.iter().any(|it| self.graph.answers(it, now)) {
-                self.tell_changes_to(vec![from.clone()], now);
+                self.send_changes_to_peers(vec![from.clone()], now);
             }
         }
         Ok(())
@@ -227,7 +227,7 @@ impl Node {
         self.outbox.push_back((from.clone(), PendingMessage::Message(Message::Digest(digest))));
     }
 
-    pub(super) fn ask_everything(&mut self, peer: &IncarnationId) {
+    pub(super) fn request_all_lanes(&mut self, peer: &IncarnationId) {
         let round = self.digest_round;
         let Some(link) = self.links.get_mut(peer) else { return };
         link.exchange.asked_round = Some(round);
@@ -261,7 +261,7 @@ impl BeatState {
     }
 
     /// Notes the links to report from now on, and returns the changes.
-    fn beat(&mut self, report: &[LinkReport]) -> Beat {
+    fn update_reported_links(&mut self, report: &[LinkReport]) -> Beat {
         let links: BTreeMap<IncarnationId, bool> =
             report.iter().map(|link| (link.peer.clone(), link.mutual)).collect();
         let before = std::mem::replace(&mut self.links, links);

@@ -19,7 +19,7 @@ impl Node {
     /// In a large cluster the greeting names only lanes that have changed lately. A node that lacks other lanes has
     /// many more peers to hear of them from, and asks one of them.
     pub fn hello(&self, now: Instant) -> Hello {
-        let since = if self.mesh.is_full() { 0 } else { self.recent_round() };
+        let since = if self.mesh.is_full() { 0 } else { self.digest_changes_since_round() };
         let left = self.departed.left().take(DEPARTURES_PER_DIGEST_MAX).collect();
         let mut hello = Digest { left, ..self.digest(since, self.graph.report(now)) };
         // Its own lanes come first. The peer must learn which of them are empty.
@@ -29,7 +29,7 @@ impl Node {
 
     /// Returns the round since which a digest names changes. A change is named in two rounds, so that one lost digest
     /// matters little.
-    pub(super) fn recent_round(&self) -> u64 {
+    pub(super) fn digest_changes_since_round(&self) -> u64 {
         self.digest_round.saturating_sub(1)
     }
 
@@ -68,8 +68,8 @@ impl Node {
 
     pub(super) fn send_digests(&mut self, now: Instant) {
         self.digest_round += 1;
-        self.tell_changes(now);
-        self.ask_returned();
+        self.send_changes_on_quiet_links(now);
+        self.request_returned_member_lanes();
         if !self.has_periodic_links {
             return;
         }
@@ -77,7 +77,7 @@ impl Node {
             return self.send_beats(now);
         }
         let full = self.digest_round.is_multiple_of(self.config.full_digest_every.max(1));
-        let since = if full { 0 } else { self.recent_round() };
+        let since = if full { 0 } else { self.digest_changes_since_round() };
         let digest = Arc::new(self.digest(since, self.graph.report(now)));
         // The link set makes digests longer. In exchange, every other one that says nothing new is only a beat.
         let beat = self.beat_state.in_place_of(&digest).filter(|_| self.paths.are_used() && !full);
@@ -89,7 +89,7 @@ impl Node {
 
     /// Tells a new peer what the greeting could not say yet: that the link is up, and whether the peer was forgotten.
     pub(super) fn greet(&mut self, peer: &IncarnationId, now: Instant) {
-        let mut digest = self.digest(self.recent_round(), self.graph.report(now));
+        let mut digest = self.digest(self.digest_changes_since_round(), self.graph.report(now));
         if !digest.applied.iter().any(|(incarnation_id, _)| incarnation_id == peer) {
             let heads = self.set_ids().filter_map(|set| Some((set, self.lane(set, peer)?.head())));
             digest.applied.push((peer.clone(), heads.collect()));
@@ -113,7 +113,7 @@ impl Node {
             }
         }
         self.merge_digest(from, digest, now);
-        self.pass_on_newcomer(from, now);
+        self.forward_new_peer_lanes(from, now);
         Ok(())
     }
 
@@ -174,7 +174,7 @@ impl Node {
         }
         if incarnation_id.name == self.me.name {
             if incarnation_id.incarnation >= self.me.incarnation {
-                self.ask_restart(RestartReason::Forgotten, incarnation_id.incarnation);
+                self.request_new_incarnation(RestartReason::Forgotten, incarnation_id.incarnation);
             }
         } else if self.incarnations(&incarnation_id.name).any(|(known, _)| known <= incarnation_id) {
             self.revoked.insert(incarnation_id);

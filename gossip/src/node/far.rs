@@ -71,7 +71,7 @@ impl Node {
             FarMessage::Ask(set, seq) if self.wan_link_sets.contains(set) => {
                 if let Some(far) = self.members.get_mut(from).and_then(|member| member.far.as_mut()) {
                     far.wanted[usize::from(set.0)] = seq;
-                    self.answer_far(set, from);
+                    self.answer_cross_site_ack_request(set, from);
                 }
             }
             FarMessage::Ack(ack) if ack.replica == self.me && self.wan_link_sets.contains(ack.set) => {
@@ -87,12 +87,12 @@ impl Node {
     }
 
     /// Returns whether changes of a set wait for members in other sites.
-    pub(super) fn waits_afar(&self, set: SetId) -> bool {
+    pub(super) fn waits_for_other_sites(&self, set: SetId) -> bool {
         self.waits_for_far && self.wan_link_sets.contains(set)
     }
 
     /// Acknowledges a member's lane if it has asked for that, and the lane has come so far.
-    pub(super) fn answer_far(&mut self, set: SetId, incarnation_id: &IncarnationId) {
+    pub(super) fn answer_cross_site_ack_request(&mut self, set: SetId, incarnation_id: &IncarnationId) {
         let seq = self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
         let Some(far) = self.members.get_mut(incarnation_id).and_then(|member| member.far.as_mut()) else {
             return;
@@ -110,7 +110,7 @@ impl Node {
     }
 
     /// Asks the live members in other sites that have not acknowledged `seq`, unless they were asked and `again` is false.
-    pub(super) fn ask_far(&mut self, set: SetId, seq: u64, again: bool) {
+    pub(super) fn request_cross_site_acks(&mut self, set: SetId, seq: u64, again: bool) {
         for (incarnation_id, member) in
             self.members.iter_mut().filter(|(_, it)| it.is_live() && it.acked(set) < seq)
         {
@@ -124,7 +124,7 @@ impl Node {
     }
 
     /// Asks for the acknowledgements that tombstones wait for. Called periodically.
-    pub(super) fn review_far(&mut self, now: Instant) {
+    pub(super) fn request_tombstone_acks(&mut self, now: Instant) {
         if now < self.far_asked + TOMBSTONE_ACK_REQUEST_EVERY {
             return;
         }
@@ -133,7 +133,7 @@ impl Node {
             let has_tombstones =
                 self.registers[usize::from(set.0)].as_ref().is_some_and(|it| it.tombstones() > 0);
             if has_tombstones && self.wan_link_sets.contains(set) {
-                self.ask_far(set, self.head(set).seq, true);
+                self.request_cross_site_acks(set, self.head(set).seq, true);
             }
         }
     }

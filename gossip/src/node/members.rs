@@ -110,7 +110,7 @@ impl MemberRecord {
     }
 
     /// Returns whether it runs and its heartbeats arrive. Then no evidence of links is needed.
-    fn is_beyond_doubt(&self) -> bool {
+    fn is_alive_by_heartbeats(&self) -> bool {
         self.status == Status::Running && self.alive == Some(true)
     }
 
@@ -192,7 +192,11 @@ impl MemberRecord {
     }
 
     /// Returns whether everything that the incarnation had at its start has arrived here.
-    fn is_restored(&self, mut sets: impl Iterator<Item = SetId>, applied: impl Fn(SetId) -> u64) -> bool {
+    fn has_initial_state_arrived(
+        &self,
+        mut sets: impl Iterator<Item = SetId>,
+        applied: impl Fn(SetId) -> u64,
+    ) -> bool {
         sets.all(|set| applied(set) > 0 || self.is_said_empty(set))
     }
 
@@ -232,9 +236,9 @@ impl Node {
     }
 
     fn observe(&mut self, observation: Observation, is_suspected: Option<bool>, now: Instant) {
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         let Observation { replica: incarnation_id, alive, status, heads } = observation;
-        self.note_pause(now);
+        self.handle_process_stall(now);
         if incarnation_id == self.me {
             return;
         }
@@ -246,7 +250,7 @@ impl Node {
             Some(forgotten) => self.revoked.mark_heard(forgotten),
             None => self.revoked.mark_silent(&incarnation_id),
         }
-        if !self.admit_with(&incarnation_id, alive, now) {
+        if !self.admit_with_liveness(&incarnation_id, alive, now) {
             return;
         }
         if let Some(member) = self.members.get_mut(&incarnation_id) {
@@ -268,11 +272,11 @@ impl Node {
 
     /// Makes the incarnation a member if its lanes may be merged. Returns whether they may.
     pub(super) fn admit(&mut self, incarnation_id: &IncarnationId, now: Instant) -> bool {
-        self.admit_with(incarnation_id, false, now)
+        self.admit_with_liveness(incarnation_id, false, now)
     }
 
     /// Like [`admit`](Node::admit). `alive` says whether heartbeats of the incarnation arrive.
-    fn admit_with(&mut self, incarnation_id: &IncarnationId, alive: bool, now: Instant) -> bool {
+    fn admit_with_liveness(&mut self, incarnation_id: &IncarnationId, alive: bool, now: Instant) -> bool {
         if *incarnation_id == self.me || self.members.contains_key(incarnation_id) {
             return true;
         }
@@ -291,8 +295,8 @@ impl Node {
         // The elements of an earlier start count until everything that the later start began with is here. The later
         // one may have died before any node had that.
         if let Some(newer) = self.newer_than(incarnation_id)
-            && self.has_all_of(&newer)
-            && !self.holds_for(&newer, now)
+            && self.can_replace_predecessors(&newer)
+            && !self.needs_predecessor_elements(&newer, now)
             && !self.vouches_for(incarnation_id, now)
             && !(alive && self.is_established(&newer, now))
         {
@@ -363,13 +367,15 @@ impl Node {
             }
         }
         if head.seq > applied.seq {
-            self.want(set, incarnation_id, self.expected_at(incarnation_id, now));
+            self.want(set, incarnation_id, self.lane_pull_due_at(incarnation_id, now));
         } else if is_owner
             && head.seq == applied.seq
             && head.hash != applied.hash
-            && self.sets[usize::from(set.0)].copy_mut(incarnation_id).is_some_and(|lane| lane.doubt())
+            && self.sets[usize::from(set.0)]
+                .get_or_create_lane_copy(incarnation_id)
+                .is_some_and(|lane| lane.doubt())
         {
-            self.diverged(set, incarnation_id, now);
+            self.handle_lane_divergence(set, incarnation_id, now);
         }
     }
 
@@ -392,7 +398,7 @@ impl Node {
         }
         if incarnation_id.name == self.me.name && *incarnation_id >= self.me {
             // This node is running, but others accept only lanes that are later than the one that has left.
-            self.ask_restart(RestartReason::Outdone, incarnation_id.incarnation);
+            self.request_new_incarnation(RestartReason::Outdone, incarnation_id.incarnation);
             return;
         }
         // The incarnation may have returned after it was forgotten, and have left before it began a new lane.
@@ -402,7 +408,7 @@ impl Node {
         if self.departed.has_left(incarnation_id) && !self.members.contains_key(incarnation_id) {
             return;
         }
-        self.drop_in_turns(incarnation_id, IncarnationDropReason::Left, now);
+        self.drop_incarnation_in_steps(incarnation_id, IncarnationDropReason::Left, now);
     }
 
     /// Drops an incarnation at once, and remembers why.
@@ -418,13 +424,13 @@ impl Node {
                 self.counters.forgotten += 1;
                 self.departed.insert(incarnation_id, DepartureReason::Forgotten);
             }
-            IncarnationDropReason::Left => return self.drop_left(incarnation_id, now),
+            IncarnationDropReason::Left => return self.drop_departed_incarnations(incarnation_id, now),
         }
         self.drop_member(incarnation_id, None, now);
     }
 
     /// Drops an incarnation that has left, and the earlier incarnations of its node.
-    fn drop_left(&mut self, incarnation_id: &IncarnationId, now: Instant) {
+    fn drop_departed_incarnations(&mut self, incarnation_id: &IncarnationId, now: Instant) {
         self.departed.insert(incarnation_id, DepartureReason::Left);
         self.drop_member(incarnation_id, Some(MemberState::Left), now);
         let earlier = self.incarnations(&incarnation_id.name).map(|(other, _)| other);
@@ -453,7 +459,7 @@ impl Node {
         let vouched = match member.is_suspected {
             // The next verdict follows a new link within a moment.
             Some(_) => self.graph.answers(incarnation_id, now),
-            None => !member.is_beyond_doubt() && self.vouches_for(incarnation_id, now),
+            None => !member.is_alive_by_heartbeats() && self.vouches_for(incarnation_id, now),
         };
         let just_unlinked = member
             .unlinked_at
@@ -489,7 +495,7 @@ impl Node {
         for (incarnation_id, member) in &self.members {
             // For most members, time alone changes nothing.
             if *before == incarnation_id.name
-                || !member.is_beyond_doubt()
+                || !member.is_alive_by_heartbeats()
                 || member.state != Some(MemberState::Alive)
             {
                 concerned.push(incarnation_id.clone());
@@ -535,7 +541,8 @@ impl Node {
         }
         let Some(newest) = known.iter().max().map(|newest| (*newest).clone()) else { return };
         let older: Vec<IncarnationId> = known.into_iter().filter(|older| **older < newest).cloned().collect();
-        let (complete, is_held) = (self.has_all_of(&newest), self.holds_for(&newest, now));
+        let (complete, is_held) =
+            (self.can_replace_predecessors(&newest), self.needs_predecessor_elements(&newest, now));
         // For a while after a restart, other nodes still have answers of the previous incarnation, even if its number
         // is the higher one.
         let is_outlived = self.members.get(&newest).is_some_and(MemberRecord::is_live)
@@ -562,7 +569,7 @@ impl Node {
             let known = self.members.get(&older);
             let empty = known.is_none_or(|member| self.awaited_sets().all(|set| member.known_seq(set) == 0));
             if complete && !is_held || empty {
-                self.drop_in_turns(&older, IncarnationDropReason::Superseded, now);
+                self.drop_incarnation_in_steps(&older, IncarnationDropReason::Superseded, now);
             } else if complete
                 && self
                     .members
@@ -578,13 +585,15 @@ impl Node {
 
     /// Returns whether the incarnation's elements can take the place of those of earlier incarnations. For this node
     /// itself that is true.
-    pub(super) fn has_all_of(&self, incarnation_id: &IncarnationId) -> bool {
+    pub(super) fn can_replace_predecessors(&self, incarnation_id: &IncarnationId) -> bool {
         let applied = |set| self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
-        self.members.get(incarnation_id).is_none_or(|member| member.is_restored(self.awaited_sets(), applied))
+        self.members
+            .get(incarnation_id)
+            .is_none_or(|member| member.has_initial_state_arrived(self.awaited_sets(), applied))
     }
 
     /// Returns whether the incarnation still needs the elements of its node's earlier incarnations.
-    fn holds_for(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+    fn needs_predecessor_elements(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
         let holds = |member: &MemberRecord| {
             !member.has_settled && now.saturating_duration_since(member.first_seen) < self.hold
         };
@@ -611,13 +620,13 @@ impl Node {
         self.hold = at_most;
     }
 
-    /// Keeps incarnations that have not been live for [`Config::forget_after`](crate::Config::forget_after), until
+    /// Keeps incarnations that have not been live for [`Config::silent_member_route_expiry`](crate::Config::silent_member_route_expiry), until
     /// [`Node::forget`] is called for them. This is for applications that wait longer for some incarnations.
     pub fn leave_forgetting_to_caller(&mut self) {
         self.forgets = false;
     }
 
-    /// Returns the incarnations that have not been live for [`Config::forget_after`](crate::Config::forget_after), each
+    /// Returns the incarnations that have not been live for [`Config::silent_member_route_expiry`](crate::Config::silent_member_route_expiry), each
     /// with the time for which that has been so.
     pub fn overdue(&self, now: Instant) -> impl Iterator<Item = (&IncarnationId, Duration)> {
         let down = self
@@ -630,7 +639,7 @@ impl Node {
     /// Drops an incarnation that has been down or unreachable for too long. If it returns, it must begin a new lane.
     pub fn forget(&mut self, incarnation_id: &IncarnationId, now: Instant) {
         if self.members.contains_key(incarnation_id) {
-            self.drop_in_turns(incarnation_id, IncarnationDropReason::Forgotten, now);
+            self.drop_incarnation_in_steps(incarnation_id, IncarnationDropReason::Forgotten, now);
         }
     }
 
@@ -650,7 +659,7 @@ impl Node {
     /// continues under a later incarnation.
     fn review_own_incarnation(&mut self, now: Instant) {
         if let Some(gone) = self.departed.later_than(&self.me) {
-            self.ask_restart(RestartReason::Outdone, gone);
+            self.request_new_incarnation(RestartReason::Outdone, gone);
         }
         let Some((newest, member)) = self.incarnations(&self.me.name).last() else { return };
         if *newest > self.me
@@ -659,7 +668,7 @@ impl Node {
             && self.is_established(newest, now)
             && self.is_established(&self.me, now)
         {
-            self.ask_restart(RestartReason::Outdone, newest.incarnation);
+            self.request_new_incarnation(RestartReason::Outdone, newest.incarnation);
         }
     }
 
@@ -690,7 +699,7 @@ impl Node {
         to: Option<MemberState>,
         now: Instant,
     ) {
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         self.withdrawals.iter_mut().for_each(|it| _ = it.remove(incarnation_id));
         let Some(member) = self.members.remove(incarnation_id) else { return };
         self.mesh_stale = true;

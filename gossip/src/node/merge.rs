@@ -39,9 +39,9 @@ impl Node {
         if let Some((slot, link)) = self.slot(&incarnation_id).zip(self.links.get_mut(from))
             && link.told.is_some()
         {
-            link.has_applied(set, slot, delta.interval.to.version);
+            link.note_peer_applied(set, slot, delta.interval.to.version);
         }
-        self.note_answer(set, &incarnation_id, from, &delta.interval);
+        self.note_pull_answer(set, &incarnation_id, from, &delta.interval);
         self.merge_delta(from, delta, now);
         while let Some((from, delta)) = self.next_early_delta(set, &incarnation_id) {
             self.merge_delta(&from, delta, now);
@@ -60,7 +60,7 @@ impl Node {
                 self.counters.delta_applied += 1;
                 self.moved(*set, incarnation_id, change, now);
                 self.acknowledge(*set, incarnation_id, from, now);
-                self.offer_copy(*set, incarnation_id, from, now);
+                self.forward_lane_change(*set, incarnation_id, from, now);
                 self.finish_repair(*set, incarnation_id, from, now);
             }
             Outcome::Staged => {
@@ -81,7 +81,7 @@ impl Node {
                     self.counters.delta_waiting_dropped += 1;
                 }
             }
-            Outcome::Diverged => self.diverged(*set, incarnation_id, now),
+            Outcome::Diverged => self.handle_lane_divergence(*set, incarnation_id, now),
             Outcome::TooLarge => self.counters.delta_too_large += 1,
         }
     }
@@ -113,12 +113,17 @@ impl Node {
         if let Some(member) = self.members.get_mut(incarnation_id) {
             member.applied(set, seq, self.digest_round, now);
         }
-        self.answer_far(set, incarnation_id);
+        self.answer_cross_site_ack_request(set, incarnation_id);
         self.count_pending_acks(incarnation_id, set, seq, now);
         self.supersede(&incarnation_id.name.clone(), now);
     }
 
-    pub(super) fn diverged(&mut self, set: SetId, incarnation_id: &IncarnationId, now: Instant) {
+    pub(super) fn handle_lane_divergence(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        now: Instant,
+    ) {
         self.counters.divergence_detected += 1;
         self.events.push_back(Event::Diverged { set, replica: incarnation_id.clone() });
         self.want(set, incarnation_id, now);
@@ -144,7 +149,7 @@ impl Node {
         Ok(())
     }
 
-    pub(super) fn make_answer(
+    pub(super) fn make_pull_answer(
         &mut self,
         peer: &IncarnationId,
         set: SetId,
@@ -236,7 +241,7 @@ impl Node {
     ) {
         // Nothing is noted about unknown incarnations: a peer could name any number of them.
         let Some(lane) = self.slot(incarnation_id) else { return };
-        let is_pushed = self.links.get_mut(peer).is_some_and(|link| link.has_applied(set, lane, seq));
+        let is_pushed = self.links.get_mut(peer).is_some_and(|link| link.note_peer_applied(set, lane, seq));
         if *incarnation_id == self.me {
             self.member_applied(peer, set, seq, heads, now);
         }
@@ -261,7 +266,7 @@ impl Node {
                 self.counters.divergence_detected += 1;
                 self.events.push_back(Event::Diverged { set, replica: self.me.clone() });
             }
-            self.ask_restart(RestartReason::IncarnationReused, self.me.incarnation);
+            self.request_new_incarnation(RestartReason::IncarnationReused, self.me.incarnation);
             return;
         }
         let missing: Vec<(SetId, u64)> = heads

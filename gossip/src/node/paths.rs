@@ -47,7 +47,7 @@ impl Node {
 
     /// Handles a change of the members to which the application has a working path, linked ones included.
     pub fn handle_paths(&mut self, members: BTreeSet<IncarnationId>, now: Instant) {
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         let former = std::mem::replace(&mut self.paths.members, members);
         for incarnation_id in &former ^ &self.paths.members {
             self.review_member(&incarnation_id, now);
@@ -86,7 +86,8 @@ impl Node {
                 }
             }
             // Only its peers are told which of its lanes are empty.
-            let unknown = self.awaited_sets().next().filter(|_| !self.has_all_of(incarnation_id));
+            let unknown =
+                self.awaited_sets().next().filter(|_| !self.can_replace_predecessors(incarnation_id));
             self.far_outbox.extend(unknown.map(|set| (incarnation_id.clone(), FarMessage::Ask(set, 0))));
         }
     }
@@ -99,7 +100,7 @@ impl Node {
             }
             FarMessage::Ack(ack) if ack.replica == self.me && usize::from(ack.set.0) < self.sets.len() => {
                 self.member_applied(from, ack.set, ack.seq, &ack.heads, now);
-                if !self.has_all_of(from) {
+                if !self.can_replace_predecessors(from) {
                     let is_empty = |set: &SetId| ack.heads.iter().all(|(named, _)| named != set);
                     let empty: Vec<SetId> = self.awaited_sets().filter(is_empty).collect();
                     empty.into_iter().for_each(|set| self.note_head(set, from, Head::default(), true, now));

@@ -41,7 +41,7 @@ pub(super) struct LanePush {
 }
 
 impl LanePush {
-    fn applied(&mut self, seq: u64) {
+    fn note_applied_up_to(&mut self, seq: u64) {
         if self.suspended_until.is_some_and(|version| seq >= version) {
             self.suspended_until = None;
             self.sent = seq;
@@ -64,10 +64,10 @@ impl LinkSync {
 
     /// Notes that the peer has applied the lane up to `seq`. Returns whether the lane is pushed to the peer, so that
     /// more may follow now.
-    pub(super) fn has_applied(&mut self, set: SetId, lane: MemberSlot, seq: u64) -> bool {
+    pub(super) fn note_peer_applied(&mut self, set: SetId, lane: MemberSlot, seq: u64) -> bool {
         self.applied.raise(set, lane, seq);
         let push = self.push_mut(set, lane);
-        push.map(|push| push.applied(seq)).is_some()
+        push.map(|push| push.note_applied_up_to(seq)).is_some()
     }
 
     pub(super) fn suspend_push(&mut self, set: SetId, lane: MemberSlot, until: u64) {
@@ -95,7 +95,7 @@ impl LinkSync {
     }
 
     /// Returns the state of a lane's push. A new push begins at the state that the peer has.
-    fn push_or_begin(
+    fn get_or_begin_push(
         &mut self,
         set: SetId,
         incarnation_id: &IncarnationId,
@@ -114,13 +114,13 @@ impl LinkSync {
 
 impl Node {
     /// Pushes a change of this node's own lane to all linked peers.
-    pub(super) fn offer_own(&mut self, set: SetId, now: Instant) {
+    pub(super) fn push_own_change(&mut self, set: SetId, now: Instant) {
         let me = self.me.clone();
         let seq = self.sets[usize::from(set.0)].head().seq;
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         self.offer_on_wan_links(set, &me, &me, now);
         for (peer, link) in &mut self.links {
-            let Some(push) = link.push_or_begin(set, &me, MemberSlot::OWN) else { continue };
+            let Some(push) = link.get_or_begin_push(set, &me, MemberSlot::OWN) else { continue };
             if push.is_ready(seq, now, &self.config, &mut self.next_flush) {
                 self.outbox.push_back((peer.clone(), PendingMessage::Push(set, me.clone())));
             }
@@ -132,7 +132,7 @@ impl Node {
     /// If this node has no link to the owner either, it passes the change on to the peers that the sender does not reach. In a
     /// large cluster every such node would send it to all others, so there a node that is more than two links from the owner
     /// mostly has to request it.
-    pub(super) fn offer_copy(
+    pub(super) fn forward_lane_change(
         &mut self,
         set: SetId,
         incarnation_id: &IncarnationId,
@@ -162,7 +162,7 @@ impl Node {
         let Some(lane) = self.slot(incarnation_id) else { return };
         for peer in peers {
             let push =
-                self.links.get_mut(&peer).and_then(|link| link.push_or_begin(set, incarnation_id, lane));
+                self.links.get_mut(&peer).and_then(|link| link.get_or_begin_push(set, incarnation_id, lane));
             // The WAN link has collected the changes already, and data that follows them there must not overtake them.
             if let Some(push) = push.filter(|_| is_from_wan_link) {
                 push.in_flight = 0;
@@ -180,7 +180,7 @@ impl Node {
         for set in self.set_ids() {
             let seq = self.sets[usize::from(set.0)].head().seq;
             let link = self.links.get_mut(peer);
-            let Some(push) = link.and_then(|link| link.push_or_begin(set, &me, MemberSlot::OWN)) else {
+            let Some(push) = link.and_then(|link| link.get_or_begin_push(set, &me, MemberSlot::OWN)) else {
                 continue;
             };
             if says {
@@ -193,13 +193,13 @@ impl Node {
 
     /// Offers the lanes of a peer that has just reported its links. If the peer is new, its lanes may have arrived here
     /// before any node could know which one is to pass them on.
-    pub(super) fn pass_on_newcomer(&mut self, peer: &IncarnationId, now: Instant) {
+    pub(super) fn forward_new_peer_lanes(&mut self, peer: &IncarnationId, now: Instant) {
         let is_new = self.members.get(peer).is_some_and(|member| member.is_new(now));
         if self.mesh.is_full() || !is_new {
             return;
         }
         for set in self.set_ids() {
-            self.offer_copy(set, peer, peer, now);
+            self.forward_lane_change(set, peer, peer, now);
         }
     }
 

@@ -64,12 +64,12 @@ impl Node {
     /// Handles that the peer of a quiet link has stopped answering. [`Node::handle_pong`] reverses this.
     pub fn handle_silence(&mut self, peer: &IncarnationId, now: Instant) {
         if self.graph.handle_silence(peer) {
-            self.stir(now);
+            self.resume_periodic_reviews(now);
             self.review_member(peer, now);
             self.note_silent(peer, true);
             // Changes that the link has swallowed must come through other nodes, and a client may wait for them.
             self.repairs.values_mut().for_each(|repair| repair.forget_asked(peer, now));
-            self.tell_changes(now);
+            self.send_changes_on_quiet_links(now);
         }
     }
 
@@ -95,13 +95,13 @@ impl Node {
 
     /// Exchanges full digests with a linked peer, whose [summary](Node::summary) has differed for a while.
     pub fn compare_with(&mut self, peer: &IncarnationId, now: Instant) {
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         self.handle_ask(peer, &Ask { everything: true }, now);
-        self.ask_everything(peer);
+        self.request_all_lanes(peer);
     }
 
     /// Notes a change, whose consequences need periodic work for a while.
-    pub(super) fn stir(&mut self, now: Instant) {
+    pub(super) fn resume_periodic_reviews(&mut self, now: Instant) {
         self.stirred = now;
     }
 
@@ -110,13 +110,13 @@ impl Node {
         self.config.digest_interval + if self.has_periodic_links { Duration::ZERO } else { 4 * self.pause }
     }
 
-    fn is_wakeful(&self, at: Instant) -> bool {
+    fn is_reviewing_after_change(&self, at: Instant) -> bool {
         at <= self.stirred + REVIEW_WINDOWS_AFTER_CHANGE * self.config.evidence_window + 8 * self.pause
     }
 
     /// Like [`Node::poll_timeout`], without periodic work that would find nothing to do.
     pub fn poll_needed_timeout(&self) -> Option<Instant> {
-        if self.has_periodic_links || self.is_wakeful(self.last_tick.0) {
+        if self.has_periodic_links || self.is_reviewing_after_change(self.last_tick.0) {
             return self.poll_urgent_timeout();
         }
         let is_settled =
@@ -127,7 +127,7 @@ impl Node {
     }
 
     /// Notes that the greetings have told a new peer of the lanes, and tells it the rest.
-    pub(super) fn greet_quietly(&mut self, peer: &IncarnationId, now: Instant) {
+    pub(super) fn greet_on_quiet_link(&mut self, peer: &IncarnationId, now: Instant) {
         let lanes = self.written_lanes();
         let Some(link) = self.links.get_mut(peer) else { return };
         let Some(told) = &mut link.told else { return };
@@ -142,22 +142,22 @@ impl Node {
                 );
             }
         }
-        self.tell_changes_to(vec![peer.clone()], now);
+        self.send_changes_to_peers(vec![peer.clone()], now);
     }
 
     /// Tells the peers of quiet links what has changed since the last round.
-    pub(super) fn tell_changes(&mut self, now: Instant) {
-        if self.is_wakeful(self.last_tick.0) || !self.mesh.is_full() {
+    pub(super) fn send_changes_on_quiet_links(&mut self, now: Instant) {
+        if self.is_reviewing_after_change(self.last_tick.0) || !self.mesh.is_full() {
             let quiet = self.links.iter().filter(|(_, link)| link.told.is_some());
             let mut peers = Vec::from_iter(quiet.map(|(peer, _)| peer.clone()));
             if let Some(first) = (self.digest_round as usize).checked_rem(peers.len()) {
                 peers.rotate_left(first);
-                self.tell_changes_to(peers, now);
+                self.send_changes_to_peers(peers, now);
             }
         }
     }
 
-    pub(super) fn tell_changes_to(&mut self, peers: Vec<IncarnationId>, now: Instant) {
+    pub(super) fn send_changes_to_peers(&mut self, peers: Vec<IncarnationId>, now: Instant) {
         let links = Arc::new(self.graph.report(now).into_iter().map(|it| (it.peer, it.mutual)).collect());
         let (departures, lanes) = (Arc::new(self.departures()), self.written_lanes());
         for (turn, peer) in peers.into_iter().enumerate() {
@@ -239,7 +239,7 @@ impl Node {
     }
 
     /// Notes that a delta or an acknowledgement tells the peer of a quiet link how far this node has a lane.
-    pub(super) fn note_told(&mut self, peer: &IncarnationId, message: &Message) -> Option<()> {
+    pub(super) fn note_lane_progress_sent(&mut self, peer: &IncarnationId, message: &Message) -> Option<()> {
         let (set, incarnation_id, seq) = match message {
             Message::Delta(delta) => (delta.set, &delta.replica, delta.interval.to.version),
             Message::Ack(ack) if ack.by == self.me => (ack.set, &ack.replica, ack.seq),
@@ -256,7 +256,7 @@ impl Node {
 
     /// Asks the peer of a quiet link how far it has the lanes of third nodes. Returns `false` for another link, and if the
     /// answer is overdue.
-    pub(super) fn ask_quietly(&mut self, peer: &IncarnationId) -> bool {
+    pub(super) fn request_heads_on_quiet_link(&mut self, peer: &IncarnationId) -> bool {
         let Some(told) = self.links.get_mut(peer).and_then(|link| link.told.as_mut()) else { return false };
         if told.asked_round.is_none() {
             self.outbox

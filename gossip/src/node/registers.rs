@@ -78,7 +78,7 @@ impl Node {
         let stamp = self.next_stamp(set, key, wall_ms);
         let written = self.write_element(set, Entry::write_tombstone(key, remark, stamp, None), stamp, now);
         let until = now + self.config.tombstone_ttl;
-        let (lanes, registers) = self.stamped_mut(set);
+        let (lanes, registers) = self.stamped_set_mut(set);
         registers.cleared(lanes, written.seq, until);
         written
     }
@@ -108,7 +108,7 @@ impl Node {
         wall_ms: u64,
         now: Instant,
     ) -> Option<Written> {
-        let (lanes, registers) = self.stamped(set);
+        let (lanes, registers) = self.stamped_set(set);
         if !registers.holds(lanes, key) {
             return None;
         }
@@ -116,7 +116,7 @@ impl Node {
         let stamp = self.clock.tick(wall_ms, replaced);
         let written = self.write_element(set, Entry::write_tombstone(key, remark, stamp, None), stamp, now);
         let at_most = now + self.config.tombstone_ttl;
-        let (lanes, registers) = self.stamped_mut(set);
+        let (lanes, registers) = self.stamped_set_mut(set);
         registers.retired(lanes, written.seq, at_most, now);
         Some(written)
     }
@@ -130,7 +130,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn expire(&mut self, set: SetId, key: &[u8], stamp: Stamp, now: Instant) -> Option<Written> {
-        let (lanes, registers) = self.stamped(set);
+        let (lanes, registers) = self.stamped_set(set);
         let ended = registers.winner(lanes, key).filter(|winner| winner.entry.stamp() == stamp)?;
         if !registers.holds(lanes, key) {
             return None;
@@ -139,10 +139,10 @@ impl Node {
         let tombstone = Entry::write(key, None, stamp, writer);
         let prune_at = now + self.config.prune_after;
         let at_most = now + self.config.tombstone_ttl;
-        let (lanes, registers) = self.stamped_mut(set);
+        let (lanes, registers) = self.stamped_set_mut(set);
         let (seq, replaced) = registers.write(lanes, tombstone, prune_at);
         registers.retired(lanes, seq, at_most, now);
-        self.wrote(set, seq, now);
+        self.handle_local_write(set, seq, now);
         Some(Written { seq, stamp, replaced })
     }
 
@@ -184,18 +184,18 @@ impl Node {
         stamp: Stamp,
         now: Instant,
     ) -> Option<u64> {
-        let (lanes, registers) = self.stamped(set);
+        let (lanes, registers) = self.stamped_set(set);
         if registers.latest(lanes, key).is_some_and(|latest| latest.entry.stamp() >= stamp) {
             return None;
         }
         self.clock.absorb(stamp);
         let (until, prune_at) = (now + self.config.tombstone_ttl, now + self.config.prune_after);
-        let (lanes, registers) = self.stamped_mut(set);
+        let (lanes, registers) = self.stamped_set_mut(set);
         let (seq, _) = registers.write(lanes, Entry::write(key, value, stamp, None), prune_at);
         if value.is_none() {
             registers.cleared(lanes, seq, until);
         }
-        self.wrote(set, seq, now);
+        self.handle_local_write(set, seq, now);
         Some(seq)
     }
 
@@ -206,9 +206,9 @@ impl Node {
 
     fn write_element(&mut self, set: SetId, element: Element, stamp: Stamp, now: Instant) -> Written {
         let prune_at = now + self.config.prune_after;
-        let (lanes, registers) = self.stamped_mut(set);
+        let (lanes, registers) = self.stamped_set_mut(set);
         let (seq, replaced) = registers.write(lanes, element, prune_at);
-        self.wrote(set, seq, now);
+        self.handle_local_write(set, seq, now);
         Written { seq, stamp, replaced }
     }
 
@@ -220,7 +220,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn winner(&self, set: SetId, key: &[u8]) -> Option<Winner> {
-        let (lanes, registers) = self.stamped(set);
+        let (lanes, registers) = self.stamped_set(set);
         registers.winner(lanes, key)
     }
 
@@ -230,7 +230,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn latest(&self, set: SetId, key: &[u8]) -> Option<Winner> {
-        let (lanes, registers) = self.stamped(set);
+        let (lanes, registers) = self.stamped_set(set);
         registers.latest(lanes, key)
     }
 
@@ -239,7 +239,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn winners(&self, set: SetId) -> impl Iterator<Item = Winner> {
-        let (lanes, registers) = self.stamped(set);
+        let (lanes, registers) = self.stamped_set(set);
         registers.winners(lanes, |_| true)
     }
 
@@ -249,7 +249,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn winners_page(&self, set: SetId, prefix: &[u8], after: Option<&[u8]>, limit: usize) -> Vec<Winner> {
-        let (lanes, registers) = self.stamped(set);
+        let (lanes, registers) = self.stamped_set(set);
         let wanted = |key: &[u8]| key.starts_with(prefix) && after.is_none_or(|after| key > after);
         let mut page: BTreeMap<Vec<u8>, Winner> = BTreeMap::new();
         for winner in registers.winners(lanes, wanted) {
@@ -271,7 +271,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn winner_count(&self, set: SetId) -> u64 {
-        self.stamped(set).1.count()
+        self.stamped_set(set).1.count()
     }
 
     /// Returns the number of entries of dropped incarnations that no node has taken over yet, as far as is known here.
@@ -279,7 +279,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn orphan_count(&self, set: SetId) -> usize {
-        self.stamped(set).1.orphans()
+        self.stamped_set(set).1.orphans()
     }
 
     /// Takes over the entries of dropped incarnations from now on without waiting for this node's turn. A node that is
@@ -293,7 +293,7 @@ impl Node {
     /// # Panics
     /// If there is no such set, or it is not stamped.
     pub fn tombstone_count(&self, set: SetId) -> usize {
-        self.stamped(set).1.tombstones()
+        self.stamped_set(set).1.tombstones()
     }
 
     /// Returns how far other nodes' clocks have pushed the stamps ahead of this node's wall clock, in milliseconds.
@@ -301,12 +301,12 @@ impl Node {
         self.clock.ahead_ms(wall_ms)
     }
 
-    fn stamped(&self, set: SetId) -> (&ReplicatedSet, &StampedSetIndex) {
+    fn stamped_set(&self, set: SetId) -> (&ReplicatedSet, &StampedSetIndex) {
         let index = usize::from(set.0);
         (&self.sets[index], self.registers[index].as_ref().expect("the set is stamped"))
     }
 
-    fn stamped_mut(&mut self, set: SetId) -> (&mut ReplicatedSet, &mut StampedSetIndex) {
+    fn stamped_set_mut(&mut self, set: SetId) -> (&mut ReplicatedSet, &mut StampedSetIndex) {
         let index = usize::from(set.0);
         (&mut self.sets[index], self.registers[index].as_mut().expect("the set is stamped"))
     }
@@ -373,9 +373,9 @@ impl Node {
                 self.counters.tombstones_early += registers.expire(lanes, expiry, now, sink);
             }
             registers.adopt(lanes, &others, config.adoption_patience, config.tombstone_ttl, now);
-            self.ask_silent(&silent.into_inner());
+            self.request_silent_peer_digest(&silent.into_inner());
             if self.sets[index].head().seq > before {
-                self.offer_own(set, now);
+                self.push_own_change(set, now);
             }
         }
     }

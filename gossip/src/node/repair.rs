@@ -55,7 +55,7 @@ impl EarlyDeltas {
 
     /// Keeps a delta with its sender. Returns false if there is no room.
     pub fn hold(&mut self, from: IncarnationId, delta: Delta) -> bool {
-        let weight = delta.interval.weight();
+        let weight = delta.interval.estimated_bytes();
         let key = (delta.set, delta.replica.clone());
         let held = self.by_lane.get(&key).map_or(0, Vec::len);
         if held >= EarlyDeltas::MAX_PER_LANE || self.bytes + weight > self.max_bytes {
@@ -71,7 +71,7 @@ impl EarlyDeltas {
     }
 
     /// Removes and returns a delta that a copy at `frontier` can apply.
-    fn take_fitting(
+    fn take_applicable(
         &mut self,
         set: SetId,
         incarnation_id: &IncarnationId,
@@ -83,7 +83,7 @@ impl EarlyDeltas {
         let fits = lane.iter().position(|(_, delta)| delta.interval.fits(frontier, held));
         let taken = fits.map(|index| lane.swap_remove(index));
         if let Some((_, delta)) = &taken {
-            self.bytes -= delta.interval.weight();
+            self.bytes -= delta.interval.estimated_bytes();
         }
         if lane.is_empty() {
             self.by_lane.remove(&key);
@@ -93,7 +93,7 @@ impl EarlyDeltas {
 
     pub fn drop_lane(&mut self, set: SetId, incarnation_id: &IncarnationId) {
         for (_, delta) in self.by_lane.remove(&(set, incarnation_id.clone())).into_iter().flatten() {
-            self.bytes -= delta.interval.weight();
+            self.bytes -= delta.interval.estimated_bytes();
         }
     }
 }
@@ -138,12 +138,12 @@ impl Node {
             .map(|(lane, _)| lane.clone())
             .collect();
         for (set, incarnation_id) in due {
-            self.ask(set, &incarnation_id, now);
+            self.request_lane_from_next_peer(set, &incarnation_id, now);
         }
     }
 
     /// Requests a lane from the next peer that may have it.
-    fn ask(&mut self, set: SetId, incarnation_id: &IncarnationId, now: Instant) {
+    fn request_lane_from_next_peer(&mut self, set: SetId, incarnation_id: &IncarnationId, now: Instant) {
         if !self.members.contains_key(incarnation_id) || !self.needs_repair(set, incarnation_id) {
             self.repairs.remove(&(set, incarnation_id.clone()));
             return;
@@ -151,7 +151,7 @@ impl Node {
         let attempts = self.repairs.get(&(set, incarnation_id.clone())).map_or(0, |repair| repair.attempts);
         let mut source = self.source(set, incarnation_id, attempts);
         if source.is_none() && self.lane(set, incarnation_id).is_some_and(|lane| lane.is_staging()) {
-            if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(incarnation_id) {
+            if let Some(lane) = self.sets[usize::from(set.0)].get_or_create_lane_copy(incarnation_id) {
                 lane.abandon_staged();
             }
             self.report_transfer(set, incarnation_id, Default::default(), now);
@@ -228,7 +228,7 @@ impl Node {
     }
 
     /// Notes whether a delta answers a request, and of which kind the answer is.
-    pub(super) fn note_answer(
+    pub(super) fn note_pull_answer(
         &mut self,
         set: SetId,
         incarnation_id: &IncarnationId,
@@ -291,7 +291,7 @@ impl Node {
             *counter += 1;
         }
         if self.needs_repair(set, incarnation_id) {
-            self.want(set, incarnation_id, self.expected_at(incarnation_id, now));
+            self.want(set, incarnation_id, self.lane_pull_due_at(incarnation_id, now));
         }
         // With one request less on its way there is room for another one.
         if repair.asked.is_some() && !self.repairs.is_empty() {
@@ -301,7 +301,7 @@ impl Node {
 
     /// Returns when to request a lane that is found to be behind. A linked owner pushes by itself, and in a large
     /// cluster a peer passes changes on, so these get some time.
-    pub(super) fn expected_at(&self, incarnation_id: &IncarnationId, now: Instant) -> Instant {
+    pub(super) fn lane_pull_due_at(&self, incarnation_id: &IncarnationId, now: Instant) -> Instant {
         let is_pushed =
             self.links.contains_key(incarnation_id) || !self.mesh.is_full() || self.is_far(incarnation_id);
         if is_pushed { now + self.config.push_grace + self.pause } else { now }
@@ -314,6 +314,6 @@ impl Node {
         incarnation_id: &IncarnationId,
     ) -> Option<(IncarnationId, Delta)> {
         let (frontier, held) = self.lane(set, incarnation_id)?.wanted_from();
-        self.early_deltas.take_fitting(set, incarnation_id, frontier, held)
+        self.early_deltas.take_applicable(set, incarnation_id, frontier, held)
     }
 }

@@ -101,14 +101,14 @@ impl Node {
         let index = usize::from(set.0);
         self.report_propagation(set, now);
         let Some(last) = self.settlement[index].awaited.back().map(|awaited| awaited.seq) else { return };
-        if !self.settlement[index].is_check_due(now) && self.is_waited_for(set, now) {
+        if !self.settlement[index].is_check_due(now) && self.is_awaiting_member_ack(set, now) {
             return;
         }
         self.settlement[index].checked = Some(now);
         let mut waited_for: Vec<(IncarnationId, u64)> = Vec::new();
         let mut lagging: Vec<(IncarnationId, u64)> = Vec::new();
         for (incarnation_id, member) in self.live_members() {
-            if member.acked(set) >= last || member.far.is_some() && !self.waits_afar(set) {
+            if member.acked(set) >= last || member.far.is_some() && !self.waits_for_other_sites(set) {
                 continue;
             } else if member.is_lagging(set) {
                 lagging.push((incarnation_id.clone(), member.acked(set)));
@@ -120,7 +120,9 @@ impl Node {
             let (seq, since) = (front.seq, front.since);
             let late: Vec<IncarnationId> = waited_for
                 .iter()
-                .filter(|(incarnation_id, acked)| *acked < seq && self.has_missed(incarnation_id, since, now))
+                .filter(|(incarnation_id, acked)| {
+                    *acked < seq && self.has_missed_ack_deadline(incarnation_id, since, now)
+                })
                 .map(|(incarnation_id, _)| incarnation_id.clone())
                 .collect();
             let until = self.sets[index].head().seq;
@@ -144,14 +146,14 @@ impl Node {
 
     /// Returns whether a member has not acknowledged the first awaited change and still has time. In a large cluster
     /// most acknowledgements are not the last one, so the member that was found last time is checked first.
-    fn is_waited_for(&mut self, set: SetId, now: Instant) -> bool {
+    fn is_awaiting_member_ack(&mut self, set: SetId, now: Instant) -> bool {
         let settlement = &self.settlement[usize::from(set.0)];
         let first = settlement.awaited.front().map_or(0, |awaited| awaited.seq);
         let holds_out = |incarnation_id: &IncarnationId, member: &MemberRecord| {
             member.is_live()
                 && !member.is_lagging(set)
                 && member.acked(set) < first
-                && (member.far.is_none() || self.waits_afar(set))
+                && (member.far.is_none() || self.waits_for_other_sites(set))
                 && self.can_reach(incarnation_id, member, now)
         };
         let known =
@@ -178,7 +180,7 @@ impl Node {
     }
 
     /// Returns whether a member has used up its time for a change that has been awaited since `since`.
-    fn has_missed(&self, incarnation_id: &IncarnationId, since: Instant, now: Instant) -> bool {
+    fn has_missed_ack_deadline(&self, incarnation_id: &IncarnationId, since: Instant, now: Instant) -> bool {
         let waited = now.saturating_duration_since(since + 2 * self.round_trip);
         let answers = self.vouches_for(incarnation_id, now) || self.is_far(incarnation_id);
         let slack = (ACK_EXTRA_TIMEOUT_RTT_FACTOR * self.round_trip.saturating_sub(LAN_ROUND_TRIP))

@@ -186,7 +186,7 @@ impl Node {
         let lanes = self.sets[usize::from(set.0)].lanes();
         let shown = lanes.filter(move |(incarnation_id, _)| also_hidden || self.is_visible(incarnation_id));
         shown.flat_map(|(incarnation_id, lane)| {
-            lane.all_counting().map(move |(_, element)| (incarnation_id, element))
+            lane.visible_elements().map(move |(_, element)| (incarnation_id, element))
         })
     }
 
@@ -201,7 +201,7 @@ impl Node {
     ) -> impl Iterator<Item = &Element> + use<'_> {
         self.lane(set, incarnation_id)
             .into_iter()
-            .flat_map(|lane| lane.all_counting().map(|(_, element)| element))
+            .flat_map(|lane| lane.visible_elements().map(|(_, element)| element))
     }
 
     /// Returns the state of an incarnation's lane on this node.

@@ -38,7 +38,7 @@ impl Node {
         self.withdrawals.get_or_insert_default();
     }
 
-    fn has_turns(&self, set: SetId) -> bool {
+    fn changes_set_in_steps(&self, set: SetId) -> bool {
         self.withdrawals.is_some()
             && self.registers[usize::from(set.0)].as_ref().is_none_or(|it| !it.adopts())
     }
@@ -49,10 +49,10 @@ impl Node {
         Delta { set, replica: incarnation_id, interval }: &Delta,
         now: Instant,
     ) {
-        if self.has_turns(*set)
-            && let Some(lane) = self.sets[usize::from(set.0)].copy_mut(incarnation_id)
+        if self.changes_set_in_steps(*set)
+            && let Some(lane) = self.sets[usize::from(set.0)].get_or_create_lane_copy(incarnation_id)
         {
-            let change = lane.count_piece(interval);
+            let change = lane.make_piece_visible(interval);
             self.report(*set, incarnation_id, change, now);
         }
     }
@@ -65,14 +65,14 @@ impl Node {
         change: Change,
         now: Instant,
     ) {
-        if let Some(lane) = self.sets[usize::from(set.0)].copy_mut(incarnation_id) {
+        if let Some(lane) = self.sets[usize::from(set.0)].get_or_create_lane_copy(incarnation_id) {
             let change = lane.count_change(change);
             self.report(set, incarnation_id, change, now);
         }
     }
 
     /// Drops an incarnation, or takes the next step towards that if one is due.
-    pub(super) fn drop_in_turns(
+    pub(super) fn drop_incarnation_in_steps(
         &mut self,
         incarnation_id: &IncarnationId,
         ending: IncarnationDropReason,
@@ -81,8 +81,8 @@ impl Node {
         let begun = self.withdrawals.as_ref().and_then(|it| it.get(incarnation_id));
         let (due, ending) = begun.map_or((now, ending), |(due, earlier)| (*due, ending.max(*earlier)));
         let has_more = (ending == IncarnationDropReason::Superseded
-            || self.is_alone_unreachable(incarnation_id))
-            && (now < due || self.withdraw_some(incarnation_id, now));
+            || self.is_only_unreachable_member(incarnation_id))
+            && (now < due || self.withdraw_element_batch(incarnation_id, now));
         match self.withdrawals.as_mut().filter(|_| has_more) {
             Some(all) => {
                 _ = all.insert(
@@ -96,7 +96,7 @@ impl Node {
 
     /// Returns whether an incarnation is not live, and all other nodes are. Another node that is down may have the
     /// elements that replace the incarnation's, so the application must learn at once that these go.
-    fn is_alone_unreachable(&self, incarnation_id: &IncarnationId) -> bool {
+    fn is_only_unreachable_member(&self, incarnation_id: &IncarnationId) -> bool {
         self.members.get(incarnation_id).is_some_and(|member| !member.is_live())
             && self
                 .members
@@ -105,12 +105,13 @@ impl Node {
     }
 
     /// Withdraws a turn's elements from each lane that has more. Returns whether there is such a lane.
-    fn withdraw_some(&mut self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+    fn withdraw_element_batch(&mut self, incarnation_id: &IncarnationId, now: Instant) -> bool {
         let (max, mut has_more) = (self.config.max_delta_bytes.div_ceil(WITHDRAWAL_BYTES_PER_ELEMENT), false);
         for set in self.set_ids() {
-            if self.has_turns(set)
-                && let Some(change) =
-                    self.sets[usize::from(set.0)].copy_mut(incarnation_id).and_then(|it| it.withdraw(max))
+            if self.changes_set_in_steps(set)
+                && let Some(change) = self.sets[usize::from(set.0)]
+                    .get_or_create_lane_copy(incarnation_id)
+                    .and_then(|it| it.withdraw(max))
             {
                 self.report(set, incarnation_id, change, now);
                 has_more = true;
@@ -127,12 +128,12 @@ impl Node {
     /// Takes the turns that are due.
     pub(super) fn take_turns(&mut self, now: Instant) {
         for (incarnation_id, (_, ending)) in self.withdrawals.clone().unwrap_or_default() {
-            self.drop_in_turns(&incarnation_id, ending, now);
+            self.drop_incarnation_in_steps(&incarnation_id, ending, now);
         }
     }
 
     /// Returns when the next turn is due.
-    pub(super) fn next_turn(&self) -> Option<Instant> {
+    pub(super) fn next_withdrawal_step_at(&self) -> Option<Instant> {
         self.withdrawals.as_ref()?.values().map(|(due, _)| *due).min()
     }
 }

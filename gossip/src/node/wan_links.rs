@@ -106,7 +106,7 @@ impl Node {
 
     /// Handles the end of the WAN link to `peer`.
     pub fn handle_line_down(&mut self, peer: &IncarnationId, now: Instant) {
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         if self.wan_links.remove(peer).is_some() {
             self.outbox.retain(|(to, _)| to != peer);
             self.repairs.values_mut().for_each(|repair| repair.forget_asked(peer, now));
@@ -120,7 +120,7 @@ impl Node {
         incarnation_ids: BTreeSet<IncarnationId>,
         now: Instant,
     ) {
-        let sets: Vec<SetId> = self.crossing_sets().collect();
+        let sets: Vec<SetId> = self.cross_site_sets().collect();
         let Some(wan_link) = self.wan_links.get_mut(peer) else { return };
         let former = std::mem::replace(&mut wan_link.unpushed, incarnation_ids);
         for incarnation_id in former.difference(&wan_link.unpushed.clone()) {
@@ -136,7 +136,7 @@ impl Node {
         message: Message,
         now: Instant,
     ) -> Result<(), MessageError> {
-        self.stir(now);
+        self.resume_periodic_reviews(now);
         let Some(wan_link) = self.wan_links.get_mut(from) else {
             return Err(MessageError::NotLinked(from.clone()));
         };
@@ -145,7 +145,7 @@ impl Node {
                 let (set, incarnation_id, version) =
                     (delta.set, delta.replica.clone(), delta.interval.to.version);
                 self.admit(&incarnation_id, now);
-                self.note_wan_link_has(from, set, &incarnation_id, version);
+                self.note_wan_peer_progress(from, set, &incarnation_id, version);
                 self.handle_delta(from, delta, now)
             }
             Message::Pull(pull) if pull.from.covered > pull.from.version => {
@@ -188,7 +188,7 @@ impl Node {
     pub fn poll_line(&mut self, peer: &IncarnationId, is_urgent: bool, now: Instant) -> Option<Message> {
         let wan_link = self.wan_links.get_mut(peer)?;
         if is_urgent && !std::mem::replace(&mut wan_link.has_greeted, true) {
-            return Some(Message::Digest(Arc::new(self.wan_link_digest(self.crossing_lanes()))));
+            return Some(Message::Digest(Arc::new(self.wan_link_digest(self.cross_site_lanes()))));
         }
         if !wan_link.is_greeted {
             return None;
@@ -233,18 +233,18 @@ impl Node {
         )
     }
 
-    fn crossing_sets(&self) -> impl Iterator<Item = SetId> {
+    fn cross_site_sets(&self) -> impl Iterator<Item = SetId> {
         self.set_ids().filter(|set| self.wan_link_sets.contains(*set))
     }
 
-    fn crossing_lanes(&self) -> BTreeSet<LaneId> {
+    fn cross_site_lanes(&self) -> BTreeSet<LaneId> {
         let incarnation_ids = self.members.keys().chain([&self.me]);
         incarnation_ids
-            .flat_map(|incarnation_id| self.crossing_sets().map(move |set| (set, incarnation_id.clone())))
+            .flat_map(|incarnation_id| self.cross_site_sets().map(move |set| (set, incarnation_id.clone())))
             .collect()
     }
 
-    fn note_wan_link_has(
+    fn note_wan_peer_progress(
         &mut self,
         peer: &IncarnationId,
         set: SetId,
@@ -265,7 +265,7 @@ impl Node {
                 if !self.wan_link_sets.contains(set) {
                     continue;
                 }
-                self.note_wan_link_has(from, set, incarnation_id, seq);
+                self.note_wan_peer_progress(from, set, incarnation_id, seq);
                 let applied = self.lane(set, incarnation_id).map_or(0, |lane| lane.head().seq);
                 if let Some(member) = self.members.get_mut(incarnation_id).filter(|_| seq > applied) {
                     member.heard(set, seq, applied, now);
@@ -274,7 +274,7 @@ impl Node {
             }
         }
         if self.wan_links.get(from).is_some_and(|wan_link| !wan_link.is_greeted) {
-            let lanes = self.crossing_lanes();
+            let lanes = self.cross_site_lanes();
             if let Some(wan_link) = self.wan_links.get_mut(from) {
                 wan_link.is_greeted = true;
                 lanes.into_iter().for_each(|lane| wan_link.offer(lane, now));

@@ -80,7 +80,7 @@ impl ProbedMember {
 
 impl FailureDetector {
     /// Returns how long an answer of a member may take.
-    fn round_trip(&self, member: &ProbedMember) -> Duration {
+    fn probe_answer_timeout(&self, member: &ProbedMember) -> Duration {
         // Only a member that is probed regularly has recent answers of its own.
         let measured = match member.check.is_some_and(|check| check.is_regular) {
             true => member.round_trips.longest,
@@ -101,12 +101,15 @@ impl FailureDetector {
             * QUEUE_DELAY_SPIKE_ALLOWANCE.0)
             .min(QUEUE_DELAY_SPIKE_ALLOWANCE.1);
         let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
-        self.horizon * 2 / 3 + if is_unmeasured { self.horizon } else { queue } + 4 * self.round_trip(member)
+        self.horizon * 2 / 3
+            + if is_unmeasured { self.horizon } else { queue }
+            + 4 * self.probe_answer_timeout(member)
     }
 
     /// Returns when the next probe of a check is due, if the pace allows it.
     fn probe_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Instant {
-        let (round_trip, even) = (self.round_trip(member), self.patience(member) / PROBES_PER_LIVENESS_CHECK);
+        let (round_trip, even) =
+            (self.probe_answer_timeout(member), self.patience(member) / PROBES_PER_LIVENESS_CHECK);
         match check.probes {
             0 => check.probed,
             1 => check.probed + even.max(round_trip * 3 / 2),
@@ -128,7 +131,9 @@ impl FailureDetector {
             return None;
         }
         // A path ends when the member's neighbours lose it, and they can judge that better.
-        let times = if stage >= LivenessCheckStage::RollCall && member.has_way(MemberConnectionKind::Path) {
+        let times = if stage >= LivenessCheckStage::RollCall
+            && member.has_connection_of_kind(MemberConnectionKind::Path)
+        {
             4
         } else {
             1
@@ -146,7 +151,7 @@ impl FailureDetector {
     /// Takes the due steps of all checks.
     pub(super) fn run_checks(&mut self, now: Instant) {
         for id in Vec::from_iter(self.checked()) {
-            self.advance(id, now);
+            self.advance_check(id, now);
         }
         self.give_verdicts(now);
         let due = |(id, member): (&MemberId, &ProbedMember)| {
@@ -165,26 +170,28 @@ impl FailureDetector {
         }
     }
 
-    fn advance(&mut self, id: MemberId, now: Instant) -> Option<()> {
+    fn advance_check(&mut self, id: MemberId, now: Instant) -> Option<()> {
         let member = self.members.get(&id)?;
         let (check, is_live) = (member.check?, member.health.is_live());
         let (stage, _) = self.stage_due(member, &check).filter(|(_, at)| *at <= now)?;
         self.members.get_mut(&id)?.check.as_mut()?.stage = stage;
         match stage {
-            LivenessCheckStage::Suspicion if is_live || check.witness.is_some() => self.accuse(id, now),
+            LivenessCheckStage::Suspicion if is_live || check.witness.is_some() => {
+                self.spread_suspicion(id, now)
+            }
             LivenessCheckStage::RollCall if is_live => {
-                self.accuse(id, now);
+                self.spread_suspicion(id, now);
                 let is_due = |it: &&mut ProbedMember| {
                     it.health.is_live()
-                        && !it.has_way(MemberConnectionKind::Path)
+                        && !it.has_connection_of_kind(MemberConnectionKind::Path)
                         && it.heard < Some(check.opened)
                 };
                 self.members.values_mut().filter(is_due).for_each(|it| _ = it.begin_check(now));
             }
             LivenessCheckStage::Suspect if is_live => {
                 // A node that first hears of it with the verdict needs most of the patience again.
-                if !self.conditions().is_strained() {
-                    self.accuse(id, now);
+                if !self.conditions().is_network_congested() {
+                    self.spread_suspicion(id, now);
                 }
                 self.set_health(id, MemberLiveness::Suspect, now);
             }
@@ -196,8 +203,10 @@ impl FailureDetector {
     /// Ends the checks whose time is over. A node that is cut off loses all members at once, so that it never believes to be with
     /// the majority while it takes one of them for dead.
     pub(super) fn give_verdicts(&mut self, now: Instant) {
-        let judged =
-            self.members.values().filter(|it| it.health.is_live() && !it.has_way(MemberConnectionKind::Path));
+        let judged = self
+            .members
+            .values()
+            .filter(|it| it.health.is_live() && !it.has_connection_of_kind(MemberConnectionKind::Path));
         let open = judged
             .filter_map(|it| it.check)
             .filter(|it| it.stage < LivenessCheckStage::Overdue)
@@ -216,7 +225,7 @@ impl FailureDetector {
         let over = self.members.iter().filter(|(_, member)| is_over(member));
         for (id, was_live) in Vec::from_iter(over.map(|(id, member)| (*id, member.health.is_live()))) {
             if was_live {
-                self.accuse(id, now);
+                self.spread_suspicion(id, now);
             }
             self.set_health(id, MemberLiveness::Dead, now);
         }
@@ -224,7 +233,8 @@ impl FailureDetector {
 
     /// Sends the next probe of a check.
     fn probe(&mut self, id: MemberId, now: Instant) -> Option<()> {
-        let next_within = self.period() + self.horizon / 18 + 2 * self.round_trip(self.members.get(&id)?);
+        let next_within =
+            self.period() + self.horizon / 18 + 2 * self.probe_answer_timeout(self.members.get(&id)?);
         let member = self.members.get_mut(&id)?;
         let mut check = member.check?;
         (check.probes, check.probed) = (check.probes + 1, now);
@@ -261,7 +271,7 @@ impl FailureDetector {
             self.send(ProbeFirstHop::Way(id), id, None, body.clone(), now);
         }
         if asks_others
-            && !self.conditions().is_strained()
+            && !self.conditions().is_network_congested()
             && let Some(via) = check.witness.or_else(|| self.some_neighbours(1, id, now).pop())
         {
             self.send(self.hop_to(via), id, Some(via), body.clone(), now);

@@ -37,7 +37,7 @@ pub struct NetworkConditions {
     pub measured: Duration,
     /// The share of datagrams that are lost in one direction, from 0 to 1.
     pub loss: f64,
-    /// Whether the network has been [strained](NetworkConditions::is_strained) and has not been without a queue for long since.
+    /// Whether the network has been [strained](NetworkConditions::is_network_congested) and has not been without a queue for long since.
     pub is_thin: bool,
 }
 
@@ -48,7 +48,7 @@ impl NetworkConditions {
     }
 
     /// Returns whether the network is full, so that all traffic which can wait should.
-    pub fn is_strained(&self) -> bool {
+    pub fn is_network_congested(&self) -> bool {
         self.queueing > self.shortest() / 2 + CONGESTION_QUEUE_DELAY
     }
 
@@ -137,7 +137,7 @@ impl NetworkConditionsMeter {
             (self.conditions.delay, self.conditions.queueing) = (self.conditions.shortest(), Duration::ZERO);
         }
         self.measured = Some(now);
-        let has_queue = self.conditions.is_strained()
+        let has_queue = self.conditions.is_network_congested()
             || self.conditions.is_thin && self.conditions.queueing > CONGESTION_QUEUE_DELAY / 4;
         self.relapses = (self.relapses + u32::from(has_queue && !self.conditions.is_thin))
             .min(LOW_BANDWIDTH_BACKOFF_STEPS_MAX);

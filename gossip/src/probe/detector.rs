@@ -126,7 +126,7 @@ impl FailureDetector {
         if self.members.get_mut(&id).is_some_and(|member| !std::mem::replace(&mut member.is_superseded, true))
         {
             self.set_health(id, MemberLiveness::Dead, now);
-            self.handle_doubt(id, now);
+            self.handle_check_request(id, now);
         }
     }
 
@@ -167,7 +167,7 @@ impl FailureDetector {
     }
 
     /// Handles a reason to check a member at once, such as a frame without an answer.
-    pub fn handle_doubt(&mut self, id: MemberId, now: Instant) {
+    pub fn handle_check_request(&mut self, id: MemberId, now: Instant) {
         self.members.get_mut(&id).map(|member| member.begin_check(now));
     }
 
@@ -187,7 +187,7 @@ impl FailureDetector {
         summary: &dyn Fn() -> StateHashes,
         now: Instant,
     ) {
-        self.note_time(now);
+        self.account_for_process_stall(now);
         let ProbePacket { from, to, via, sent, epoch, .. } = packet;
         if from == self.me {
             return;
@@ -205,7 +205,7 @@ impl FailureDetector {
         if to != self.me {
             return;
         }
-        let is_fresh = self.handle_sender(from, sent, epoch, now);
+        let is_fresh = self.handle_sign_of_life(from, sent, epoch, now);
         match packet.body {
             ProbePacketBody::Probe { next_within, suspected } => {
                 if let Some(member) = self.members.get_mut(&from).filter(|member| member.health.is_live()) {
@@ -228,13 +228,13 @@ impl FailureDetector {
                 }
             }
             ProbePacketBody::Rumours(rumours) => self.handle_rumours(from, &rumours, now),
-            ProbePacketBody::Living(living) => self.handle_living(from, &living, now),
+            ProbePacketBody::Living(living) => self.handle_live_member_list(from, &living, now),
         }
         self.give_verdicts(now);
     }
 
     /// Handles a packet as a sign of life. Returns whether it is newer than all others of its sender.
-    fn handle_sender(&mut self, id: MemberId, sent: u64, epoch: u64, now: Instant) -> bool {
+    fn handle_sign_of_life(&mut self, id: MemberId, sent: u64, epoch: u64, now: Instant) -> bool {
         let Some(member) = self.members.get_mut(&id).filter(|member| sent > member.last_sent) else {
             return false;
         };
@@ -280,7 +280,7 @@ impl FailureDetector {
         } else if is_timed
             && is_datagram.is_some()
             && member.misses > LOST_PROBES_BEFORE_OUTAGE
-            && member.has_way(MemberConnectionKind::Link)
+            && member.has_connection_of_kind(MemberConnectionKind::Link)
         {
             member.round_trips.handle_answer(took);
         }
@@ -312,7 +312,7 @@ impl FailureDetector {
 
     /// Does the work that is due.
     pub fn handle_timeout(&mut self, now: Instant) {
-        self.note_time(now);
+        self.account_for_process_stall(now);
         if now >= self.next_round {
             self.begin_round(now);
         }
@@ -339,16 +339,16 @@ impl FailureDetector {
         if now < self.changed + UNREACHABLE_PROBE_SLOWDOWN.0
             || self.rounds.is_multiple_of(UNREACHABLE_PROBE_SLOWDOWN.1)
         {
-            self.scout(now);
+            self.probe_next_unreachable(now);
         }
     }
 
     /// Probes the next member that is dead or no neighbour, to notice the end of a partition.
-    fn scout(&mut self, now: Instant) {
+    fn probe_next_unreachable(&mut self, now: Instant) {
         let is_wanted = |it: &ProbedMember| {
             !it.is_neighbour()
                 && it.check.is_none()
-                && (!it.is_superseded || it.has_way(MemberConnectionKind::Link))
+                && (!it.is_superseded || it.has_connection_of_kind(MemberConnectionKind::Link))
         };
         let Some((&id, member)) = self.ring_after(self.scouted).find(|(_, it)| is_wanted(it)) else { return };
         let is_dead = member.health == MemberLiveness::Dead;
@@ -356,7 +356,7 @@ impl FailureDetector {
             && member.way.is_none()
             && member.heard.is_some_and(|at| now >= at + OUT_OF_DIRECT_REACH_THRESHOLDS.1)
         {
-            return self.handle_doubt(id, now);
+            return self.handle_check_request(id, now);
         }
         let body = ProbePacketBody::Probe { next_within: 0, suspected: is_dead.then_some(member.epoch) };
         if is_dead && member.way.is_some() {
@@ -366,7 +366,7 @@ impl FailureDetector {
         self.probe_directly(id, body, now);
     }
 
-    fn note_time(&mut self, now: Instant) {
+    fn account_for_process_stall(&mut self, now: Instant) {
         let ran = std::mem::replace(&mut self.ran, now);
         let late = self.due.map_or(Duration::ZERO, |due| now.saturating_duration_since(due.max(ran)));
         if late > DETECTOR_STALL_THRESHOLD {
@@ -473,7 +473,7 @@ impl FailureDetector {
     }
 
     pub(super) fn hop_to(&self, id: MemberId) -> ProbeFirstHop {
-        if self.members.get(&id).is_some_and(ProbedMember::prefers_way) {
+        if self.members.get(&id).is_some_and(ProbedMember::prefers_connection) {
             ProbeFirstHop::Way(id)
         } else {
             ProbeFirstHop::Datagram(id)

@@ -87,17 +87,18 @@ impl MemberLiveness {
 }
 
 impl ProbedMember {
-    pub fn has_way(&self, kind: MemberConnectionKind) -> bool {
+    pub fn has_connection_of_kind(&self, kind: MemberConnectionKind) -> bool {
         self.way.is_some_and(|way| way.kind == kind)
     }
 
     /// Returns whether it is alive and reached without another node.
     pub fn is_neighbour(&self) -> bool {
-        self.health.is_live() && (self.has_way(MemberConnectionKind::Link) || self.answers_since.is_some())
+        self.health.is_live()
+            && (self.has_connection_of_kind(MemberConnectionKind::Link) || self.answers_since.is_some())
     }
 
     /// Returns whether a message for it should take its way, and not a datagram.
-    pub fn prefers_way(&self) -> bool {
+    pub fn prefers_connection(&self) -> bool {
         self.way.is_some() && self.answers_since.is_none()
     }
 }

@@ -88,7 +88,7 @@ impl MemberId {
 
 impl ProbePacket {
     /// Returns the members that the packet shows or claims to be running.
-    pub(crate) fn living(&self) -> impl Iterator<Item = MemberId> {
+    pub(crate) fn members_claimed_alive(&self) -> impl Iterator<Item = MemberId> {
         let named = if let ProbePacketBody::Living(members) = &self.body { &members[..] } else { &[] };
         named.iter().copied().chain([self.from])
     }

@@ -15,7 +15,7 @@ const RUMOURS_PER_PACKET_MAX: usize = 64;
 
 impl FailureDetector {
     /// Spreads the suspicion that a member is dead.
-    pub(super) fn accuse(&mut self, id: MemberId, now: Instant) {
+    pub(super) fn spread_suspicion(&mut self, id: MemberId, now: Instant) {
         let Some(member) = self.members.get_mut(&id) else { return };
         member.accused = Some(now);
         self.rumours.insert(id, LivenessRumour { about: id, epoch: member.epoch, is_alive: false });
@@ -66,7 +66,7 @@ impl FailureDetector {
             let check = member.begin_check(now);
             if check.stage == LivenessCheckStage::Probing {
                 (check.stage, check.since) = (LivenessCheckStage::Suspicion, check.since.min(since));
-                self.accuse(id, now);
+                self.spread_suspicion(id, now);
             }
         }
         None
@@ -87,7 +87,7 @@ impl FailureDetector {
     }
 
     /// Checks the members on whose life a neighbour disagrees.
-    pub(super) fn handle_living(&mut self, from: MemberId, living: &[MemberId], now: Instant) {
+    pub(super) fn handle_live_member_list(&mut self, from: MemberId, living: &[MemberId], now: Instant) {
         let living: BTreeSet<_> = living.iter().chain([&from]).collect();
         for (id, member) in
             self.members.iter_mut().filter(|(id, it)| living.contains(id) != it.health.is_live())
@@ -105,14 +105,16 @@ impl FailureDetector {
     /// Sends the rumours that have been collected.
     pub(super) fn spread_rumours(&mut self, now: Instant) {
         let rumours = Vec::from_iter(std::mem::take(&mut self.rumours).into_values());
-        let is_sparse =
-            self.members.values().any(|it| it.has_way(MemberConnectionKind::Path) && !it.is_neighbour());
+        let is_sparse = self
+            .members
+            .values()
+            .any(|it| it.has_connection_of_kind(MemberConnectionKind::Path) && !it.is_neighbour());
         let some =
             self.some_neighbours(if is_sparse { RUMOUR_FAN_OUT.1 } else { RUMOUR_FAN_OUT.0 }, self.me, now);
         for id in BTreeSet::from_iter(some.into_iter().chain(self.watched())) {
             let Some(member) = self.members.get(&id) else { continue };
             // In a sparse network no other node may make up for a lost datagram.
-            let hop = if is_sparse && member.has_way(MemberConnectionKind::Link) {
+            let hop = if is_sparse && member.has_connection_of_kind(MemberConnectionKind::Link) {
                 ProbeFirstHop::Way(id)
             } else {
                 self.hop_to(id)

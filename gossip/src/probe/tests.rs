@@ -120,7 +120,7 @@ fn a_node_that_has_stood_still_takes_no_member_for_dead() {
 fn replays_keep_no_dead_node_alive_and_revive_none() {
     for seed in SEEDS {
         let mut network = Network::settled(4, seed);
-        network.nodes[1].accuse(network.ids[0], network.now);
+        network.nodes[1].spread_suspicion(network.ids[0], network.now);
         network.run(3000);
         let recorded = std::mem::take(&mut network.sent);
         let has = |is: fn(&ProbePacketBody) -> bool| {

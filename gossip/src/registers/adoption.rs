@@ -29,7 +29,7 @@ pub(super) struct OrphanedEntry {
 }
 
 impl StampedSetIndex {
-    pub(super) fn orphan(&mut self, hash: u32, orphan: OrphanedEntry) {
+    pub(super) fn add_orphan(&mut self, hash: u32, orphan: OrphanedEntry) {
         self.next_adoption.get_or_insert(orphan.since);
         self.orphans.insert(self.next_orphan, orphan);
         self.put(EntryLocation { hash, slot: ORPHAN_ENTRIES_SLOT, dot: self.next_orphan });
@@ -50,11 +50,11 @@ impl StampedSetIndex {
             let location = EntryLocation { hash, slot, dot };
             let Some(own) = RankedEntry::in_lane(location, incarnation_id, element) else { continue };
             if self
-                .versions(set, hash, element.key())
+                .ranked_entries_of_key(set, hash, element.key())
                 .all(|it| it.location == location || it.write() < own.write())
             {
                 let writer = own.header.writer(incarnation_id);
-                self.orphan(
+                self.add_orphan(
                     hash,
                     OrphanedEntry {
                         element: element.clone(),
@@ -99,7 +99,7 @@ impl StampedSetIndex {
         for (number, _) in some.into_iter().filter(|(_, ours)| *ours) {
             let Some(orphan) = self.orphans.get(&number).cloned() else { continue };
             let Some(entry) = Entry::read(&orphan.element) else { continue };
-            let (seq, _) = self.write(set, entry.adopted(&orphan.writer), now);
+            let (seq, _) = self.write(set, entry.encode_as_adopted(&orphan.writer), now);
             if entry.value().is_none() {
                 self.tombstones.cleared(seq, now + tombstone_ttl);
             }

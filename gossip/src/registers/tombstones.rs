@@ -124,7 +124,7 @@ impl StampedSetIndex {
                 break;
             }
             self.tombstones.cleared.pop_front();
-            if !too_many && (expiry.is_held || !self.is_alone(set, dot)) {
+            if !too_many && (expiry.is_held || !self.is_only_entry_of_key(set, dot)) {
                 self.tombstones.cleared.push_front((now + 10 * MAINTENANCE_BATCH_PAUSE, dot));
                 break;
             }
@@ -139,7 +139,7 @@ impl StampedSetIndex {
             self.tombstones.retired.pop_front();
             if too_many || first.at_most <= now && !expiry.is_held {
                 early += u64::from(self.erase(set, first.dot, sink) && first.at_most > now);
-            } else if first.dot <= expiry.acknowledged && self.is_alone(set, first.dot) {
+            } else if first.dot <= expiry.acknowledged && self.is_only_entry_of_key(set, first.dot) {
                 self.tombstones.known.push_back((now + expiry.retired_ttl, first.dot));
             } else {
                 let next = now + 10 * MAINTENANCE_BATCH_PAUSE;
@@ -152,8 +152,8 @@ impl StampedSetIndex {
     }
 
     /// Returns whether the key of a dot in the own lane has no other entry.
-    fn is_alone(&self, set: &ReplicatedSet, dot: u64) -> bool {
+    fn is_only_entry_of_key(&self, set: &ReplicatedSet, dot: u64) -> bool {
         let Some(element) = set.own().element(dot) else { return true };
-        self.versions(set, self.hash(element.key()), element.key()).count() < 2
+        self.ranked_entries_of_key(set, self.hash(element.key()), element.key()).count() < 2
     }
 }

@@ -97,15 +97,15 @@ impl ClusterKeys {
 
     /// Returns the keys for datagrams. The first one seals.
     pub fn datagram_keys(&self) -> Vec<DatagramKey> {
-        self.expand("rumormq gossip datagrams 1").map(DatagramKey).collect()
+        self.derive_keys_for("rumormq gossip datagrams 1").map(DatagramKey).collect()
     }
 
     /// Returns the pre-shared keys for links. A node that dials uses the first one.
     pub fn link_psks(&self) -> Vec<LinkPsk> {
-        self.expand("rumormq links 1").map(LinkPsk).collect()
+        self.derive_keys_for("rumormq links 1").map(LinkPsk).collect()
     }
 
-    fn expand(&self, purpose: &'static str) -> impl Iterator<Item = Zeroizing<[u8; 32]>> + '_ {
+    fn derive_keys_for(&self, purpose: &'static str) -> impl Iterator<Item = Zeroizing<[u8; 32]>> + '_ {
         self.secrets.iter().map(move |secret| {
             let mut key = Zeroizing::new([0; 32]);
             Hkdf::<Sha256>::new(None, secret.as_ref())

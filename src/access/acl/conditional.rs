@@ -84,7 +84,7 @@ impl ConditionalRules {
         origin: Option<&ClientConnectionInfo>,
     ) -> Box<[AccessRuleSet]> {
         let user = subject.username.map_or(RuleClients::Anonymous, RuleClients::User);
-        let connections = self.connections(origin);
+        let connections = self.conditions_met_by(origin);
         let roles = roles.iter().map(|role| RuleClients::Role(role.as_str()));
         let keys = [RuleClients::All, user, RuleClients::Client(subject.client_id)]
             .into_iter()
@@ -96,7 +96,7 @@ impl ConditionalRules {
     }
 
     /// Returns the conditions that a connection meets.
-    fn connections(&self, origin: Option<&ClientConnectionInfo>) -> Vec<ConnectionCondition> {
+    fn conditions_met_by(&self, origin: Option<&ClientConnectionInfo>) -> Vec<ConnectionCondition> {
         let Some(ClientConnectionInfo { address, certificate }) = origin else {
             return vec![ConnectionCondition::ALL, ConnectionCondition::Next];
         };

@@ -39,7 +39,7 @@ impl AclLineNumber {
     pub const NONE: AclLineNumber = AclLineNumber(u32::MAX);
 
     /// Keeps the earlier line.
-    fn lower(&mut self, other: AclLineNumber) {
+    fn keep_earlier(&mut self, other: AclLineNumber) {
         *self = other.min(*self);
     }
 }
@@ -58,21 +58,21 @@ impl AclIndex {
         if rule.effect == AclRuleEffect::Allow {
             let root = *roots.allows.get_or_insert_with(|| self.allows.add_root());
             if rule.is_exact {
-                return self.exact_allows.entry((root, rule.filter.clone())).or_default().lower(line);
+                return self.exact_allows.entry((root, rule.filter.clone())).or_default().keep_earlier(line);
             }
             let allowed = self.allows.value_mut(root, &rule.filter, is_variable);
             if rule.actions.overlaps(TopicActionSet::READ) {
-                allowed.read.lower(line);
+                allowed.read.keep_earlier(line);
             }
             if rule.actions.overlaps(TopicActionSet::PUBLISH) {
-                allowed.write.lower(line);
+                allowed.write.keep_earlier(line);
             }
         } else {
             let root = *roots.denies.get_or_insert_with(|| self.denies.add_root());
             if rule.is_exact {
-                return self.exact_denies.entry((root, rule.filter.clone())).or_default().lower(line);
+                return self.exact_denies.entry((root, rule.filter.clone())).or_default().keep_earlier(line);
             }
-            self.denies.value_mut(root, &rule.filter, is_variable).lower(line);
+            self.denies.value_mut(root, &rule.filter, is_variable).keep_earlier(line);
             if is_variable(rule.filter.as_str()) {
                 self.named_denies.entry(root).or_default().push((rule.filter.clone(), line));
             }
@@ -104,7 +104,11 @@ impl AclIndex {
     ) -> AclLineNumber {
         let mut first = AclLineNumber::NONE;
         self.allows.find_covering(roots, levels(wanted), &|level| subject.fill(level), |allowed| {
-            first.lower(if action.overlaps(TopicActionSet::READ) { allowed.read } else { allowed.write });
+            first.keep_earlier(if action.overlaps(TopicActionSet::READ) {
+                allowed.read
+            } else {
+                allowed.write
+            });
             None::<()>
         });
         first
@@ -116,17 +120,17 @@ impl AclIndex {
         if roots.is_empty() {
             return first;
         }
-        for wanted in self.searches(wanted) {
+        for wanted in self.denial_search_levels(wanted) {
             self.denies.find_covering(roots, wanted, &|level| subject.fill(level), |line| {
-                first.lower(*line);
+                first.keep_earlier(*line);
                 None::<()>
             });
         }
-        let mut named = self.named_denials(roots, subject).peekable();
+        let mut named = self.denials_with_names_filled(roots, subject).peekable();
         if named.peek().is_some()
             && let Ok(wanted) = TopicFilter::parse(wanted)
         {
-            named.filter(|(denied, _)| denied.covers(&wanted)).for_each(|(_, line)| first.lower(line));
+            named.filter(|(denied, _)| denied.covers(&wanted)).for_each(|(_, line)| first.keep_earlier(line));
         }
         first
     }
@@ -141,13 +145,13 @@ impl AclIndex {
         end: AclLineNumber,
         looks_max: usize,
     ) -> Option<AclLineNumber> {
-        let mut named = self.named_denials(roots, subject);
+        let mut named = self.denials_with_names_filled(roots, subject);
         if let Some((_, line)) = named.find(|(denied, line)| *line < end && denied.overlaps(wanted)) {
             return Some(line);
         }
         let fill = |level: &str| subject.fill(level);
         let accept = |line: &AclLineNumber| Some(*line).filter(|line| *line < end);
-        for wanted in self.searches(wanted.as_str()) {
+        for wanted in self.denial_search_levels(wanted.as_str()) {
             if let Some(line) = self.denies.find_overlapping(roots, wanted, &fill, looks_max, accept).ok()? {
                 return Some(line);
             }
@@ -163,19 +167,23 @@ impl AclIndex {
 
     /// Returns the levels to search the denials for. If the first match decides, a denial that begins with a wildcard
     /// also matches topics that begin with `$`. A second search finds it, with a first level that only wildcards match.
-    fn searches<'a>(&self, wanted: &'a str) -> impl Iterator<Item = impl Iterator<Item = Level<'a>>> {
+    fn denial_search_levels<'a>(
+        &self,
+        wanted: &'a str,
+    ) -> impl Iterator<Item = impl Iterator<Item = Level<'a>>> {
         let is_hidden = self.order == AclRulePrecedence::FirstMatch && wanted.starts_with('$');
         let firsts = [Some(None), is_hidden.then_some(Some(Level::Literal("\0")))].into_iter().flatten();
         firsts.map(move |mut first| levels(wanted).map(move |level| first.take().unwrap_or(level)))
     }
 
     /// Returns the denying patterns with the client's names filled in, if the index cannot fill them in.
-    fn named_denials(
+    fn denials_with_names_filled(
         &self,
         roots: &[NodeId],
         subject: AclSubject<'_>,
     ) -> impl Iterator<Item = (AccessRuleFilter, AclLineNumber)> {
-        let roots = if !self.named_denies.is_empty() && subject.has_unusual_name() { roots } else { &[] };
+        let roots =
+            if !self.named_denies.is_empty() && subject.has_name_unsafe_for_patterns() { roots } else { &[] };
         let patterns = roots.iter().filter_map(|root| self.named_denies.get(root)).flatten();
         patterns.filter_map(move |(pattern, line)| {
             let includes_system =

@@ -202,7 +202,7 @@ impl JwtKeys {
     }
 
     /// Like [`JwtKeys::doubts`], for the keys at `jwt_key_url`.
-    pub(crate) fn doubts_about_published(&self) -> Vec<String> {
+    pub(crate) fn warnings_for_remote_keys(&self) -> Vec<String> {
         let mut doubts = self.doubts("jwt_key_url");
         if self.keys.is_empty() {
             doubts.push(

@@ -62,7 +62,7 @@ impl SignatureCheck {
         Ok(SignatureCheck { algorithm, method, key: key.clone() })
     }
 
-    fn is_right(&self, message: &[u8], signature: &[u8]) -> bool {
+    fn is_valid_signature(&self, message: &[u8], signature: &[u8]) -> bool {
         let checked = match (&self.method, self.key.kind()) {
             (SignatureMethod::Hmac(algorithm), DecodingKeyKind::SecretOrDer(secret)) => {
                 hmac::verify(&hmac::Key::new(*algorithm, secret), message, signature)
@@ -81,7 +81,7 @@ impl SignatureCheck {
 
 impl Verifier<Vec<u8>> for SignatureCheck {
     fn verify(&self, message: &[u8], signature: &Vec<u8>) -> std::result::Result<(), signature::Error> {
-        self.is_right(message, signature).then_some(()).ok_or_else(signature::Error::new)
+        self.is_valid_signature(message, signature).then_some(()).ok_or_else(signature::Error::new)
     }
 }
 

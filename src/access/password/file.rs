@@ -95,7 +95,7 @@ impl PasswordFile {
     pub fn joined_by(&self, others: &HashMap<Arc<str>, Arc<UserVerifiers>>, version: u64) -> PasswordFile {
         // The names and salts of decoys must be unknown to others, and an empty file has no secret.
         let first = others.iter().min_by_key(|(name, _)| *name).filter(|_| self.users.is_empty());
-        let secret = first.map_or(self.hash, |(_, user)| hash(user.secret().as_bytes()));
+        let secret = first.map_or(self.hash, |(_, user)| hash(user.secret_from_verifiers().as_bytes()));
         let joined = PasswordFile {
             users: self.users.clone(),
             hash: secret,
@@ -196,7 +196,7 @@ impl UserVerifiers {
     }
 
     /// Returns a text that nobody knows who has not seen the verifiers.
-    fn secret(&self) -> String {
+    fn secret_from_verifiers(&self) -> String {
         self.verifiers().into_iter().next().unwrap_or_default()
     }
 }

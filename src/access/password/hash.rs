@@ -113,7 +113,7 @@ impl PasswordHash {
                 let Ok(params) = Params::new(*memory, *time, *lanes, None) else { return false };
                 let mut hash = vec![0; self.hash.len()];
                 let argon2 = Argon2::new(*algorithm, *version, params);
-                argon2.hash_password_into(password, &self.salt, &mut hash).is_ok() && self.is(&hash)
+                argon2.hash_password_into(password, &self.salt, &mut hash).is_ok() && self.equals_hash(&hash)
             }
             HashFunction::Pbkdf2(sha, iterations) => {
                 pbkdf2::verify(sha.pbkdf2(), *iterations, &self.salt, password, &self.hash).is_ok()
@@ -123,14 +123,14 @@ impl PasswordHash {
                     let message = Zeroizing::new(parts.concat());
                     digest::digest(sha.digest(), &message)
                 };
-                let is_prefix = self.is(hash([&self.salt, password]).as_ref());
-                self.is(hash([password, &self.salt]).as_ref()) | is_prefix
+                let is_prefix = self.equals_hash(hash([&self.salt, password]).as_ref());
+                self.equals_hash(hash([password, &self.salt]).as_ref()) | is_prefix
             }
             HashFunction::Bcrypt(text) => bcrypt::verify(password, text).unwrap_or(false),
         }
     }
 
-    fn is(&self, hash: &[u8]) -> bool {
+    fn equals_hash(&self, hash: &[u8]) -> bool {
         self.hash.ct_eq(hash).into()
     }
 }

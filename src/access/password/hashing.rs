@@ -38,7 +38,7 @@ impl PasswordHashingQueue {
     }
 
     /// Returns the same queue with another limit.
-    pub fn with_bounds(&self, waiting_max: usize) -> PasswordHashingQueue {
+    pub fn with_waiting_max(&self, waiting_max: usize) -> PasswordHashingQueue {
         PasswordHashingQueue { waiting_max, ..self.clone() }
     }
 

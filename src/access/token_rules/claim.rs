@@ -40,7 +40,7 @@ impl AclClaimReader<'_> {
     fn read_lines(&mut self, lines: &[Value]) -> Option<()> {
         let lines = lines.iter().map(|line| acl::parse_permission("acl", line.as_str()?.trim()).ok());
         let mut lines: Vec<AclTopicPermission<'_>> = lines.collect::<Option<_>>()?;
-        lines.thin_sort_by_key(|line| line.effect == AclRuleEffect::Allow);
+        lines.small_code_sort_by_key(|line| line.effect == AclRuleEffect::Allow);
         for AclTopicPermission { connections, effect, actions, filter, is_exact } in lines {
             if connections != ConnectionCondition::ALL || effect == AclRuleEffect::Disconnect {
                 return None;

@@ -81,12 +81,13 @@ impl RequestHead {
     /// Returns whether the sender has used TLS, to this node or to a proxy.
     pub fn is_encrypted(&self) -> bool {
         self.caller.is_some_and(|caller| caller.is_encrypted)
-            || self.list("x-forwarded-proto").any(|scheme| scheme.eq_ignore_ascii_case("https"))
+            || self.header_list_items("x-forwarded-proto").any(|scheme| scheme.eq_ignore_ascii_case("https"))
     }
 
     /// Returns the address of the sender. A trusted proxy appends that of its client to `X-Forwarded-For`.
     pub(super) fn address(&self, sign_on: &SingleSignOnConfig) -> Option<IpAddr> {
-        let (mut address, hops): (_, Vec<&str>) = (self.peer()?, self.list("x-forwarded-for").collect());
+        let (mut address, hops): (_, Vec<&str>) =
+            (self.peer()?, self.header_list_items("x-forwarded-for").collect());
         for hop in hops.iter().rev().map_while(|hop| parse_forwarded_address(hop)) {
             if !sign_on.trusts(address) {
                 break;
@@ -147,7 +148,7 @@ impl RequestHead {
         let mut logins = cookies
             .filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE_NAME_PREFIX)?.split_once('='));
         let (operator, login) =
-            logins.find_map(|(_, text)| operators.with_login(text, clock::cluster_ms()))?;
+            logins.find_map(|(_, text)| operators.find_by_active_login(text, clock::cluster_ms()))?;
         Some((Some(operator.name.clone()), CredentialCheckResult::Login(operator, login), None))
     }
 
@@ -159,7 +160,7 @@ impl RequestHead {
     }
 
     /// Returns the items of a header that has a list.
-    fn list<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> + use<'a> {
+    fn header_list_items<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> + use<'a> {
         self.values(name).flat_map(|all| all.split(',')).map(str::trim)
     }
 }

@@ -106,7 +106,7 @@ impl Guard {
     }
 
     /// Sets the rights of callers without a credential, and the settings of single sign-on.
-    pub(crate) fn replace_team(&self, guests: GuestAccess, sign_on: SingleSignOnConfig) {
+    pub(crate) fn set_guest_access_and_sign_on(&self, guests: GuestAccess, sign_on: SingleSignOnConfig) {
         *self.team.write() = (guests, Arc::new(sign_on));
     }
 
@@ -123,28 +123,30 @@ impl Guard {
                 .find(|it| is_given(it.0))
                 .map(|it| it.1)
         };
-        let is_own_host =
-            head.headers.get(header::HOST).is_none_or(|host| host.to_str().is_ok_and(|it| self.is_own(it)));
+        let is_own_host = head
+            .headers
+            .get(header::HOST)
+            .is_none_or(|host| host.to_str().is_ok_and(|it| self.is_trusted_host(it)));
         let named = node
             .filter(|_| of_token.is_none())
             .and_then(|node| head.operator(&sign_on, &node.team().operators, is_own_host));
         let (name, proof, groups) = named.unwrap_or_else(|| {
             let is_local = matches!(
-                self.check(self.source_of(head), &head.headers),
+                self.check_change_request(self.source_of(head), &head.headers),
                 Ok(()) | Err(AdminRefusal::NotJson)
             );
             let place = is_local.then(|| if self.is_proxied(head) { "(proxy)" } else { "(local)" });
             (of_token.or(place).map(str::to_owned), CredentialCheckResult::Unnamed, None)
         });
         let (name, is_current) = (
-            name.filter(|it| !self.is_token(it)).unwrap_or_else(|| GUEST_AUDIT_NAME.to_owned()),
+            name.filter(|it| !self.is_admin_or_read_token(it)).unwrap_or_else(|| GUEST_AUDIT_NAME.to_owned()),
             node.is_some_and(Inspection::has_joined),
         );
         Principal { name, address: head.address(&sign_on), proof, groups, is_current }
     }
 
     /// Returns whether a text is the admin token or the read token.
-    pub(super) fn is_token(&self, text: &str) -> bool {
+    pub(super) fn is_admin_or_read_token(&self, text: &str) -> bool {
         let tokens = self.tokens.read();
         tokens.change.iter().chain(&tokens.read).any(|it| it.is(text.as_bytes()))
     }
@@ -206,8 +208,8 @@ impl Guard {
             return if is_allowed { Ok(()) } else { Err(AdminRefusal::NoGuests) };
         }
         let checked = match head.path.reveal().ends_with("/trace") {
-            true => self.check_telling(self.source_of(head), &head.headers),
-            false => self.check(self.source_of(head), &head.headers),
+            true => self.check_client_data_read(self.source_of(head), &head.headers),
+            false => self.check_change_request(self.source_of(head), &head.headers),
         };
         match checked {
             // A page of another origin can send a GET, but cannot read its answer.
@@ -249,7 +251,7 @@ impl Guard {
     }
 
     /// Returns whether the value of a Host header is a name that no other party can point at this machine.
-    fn is_own(&self, host: &str) -> bool {
+    fn is_trusted_host(&self, host: &str) -> bool {
         is_loopback(host) || self.hosts.iter().any(|own| own.eq_ignore_ascii_case(without_port(host)))
     }
 
@@ -268,7 +270,7 @@ impl Guard {
         let on_loopback = caller.is_none_or(|caller| caller.reached.ip().to_canonical().is_loopback());
         match headers.get(header::HOST) {
             Some(host) if on_loopback => {
-                let known = host.to_str().is_ok_and(|host| self.is_own(host));
+                let known = host.to_str().is_ok_and(|host| self.is_trusted_host(host));
                 match (&tokens.change, bearer(headers)) {
                     _ if known => Ok(()),
                     (Some(token), Some(given)) => {
@@ -283,7 +285,7 @@ impl Guard {
     }
 
     /// Checks a request that shows the data of clients. It must meet the conditions for changes and those for reading.
-    fn check_telling(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
+    fn check_client_data_read(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
         let tokens = self.tokens.read();
         if let (None, Some(token)) = (&tokens.change, &tokens.read) {
             let given = bearer(headers).ok_or(AdminRefusal::NoReadToken)?;
@@ -292,11 +294,11 @@ impl Guard {
             }
         }
         drop(tokens);
-        self.check(source, headers)
+        self.check_change_request(source, headers)
     }
 
     /// Checks a request that makes changes.
-    fn check(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
+    fn check_change_request(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
         if let Some(token) = &self.tokens.read().change {
             return check_token(token, bearer(headers));
         }
@@ -389,7 +391,7 @@ mod tests {
         let guard = Guard::default();
         let check = |caller: &str, host: &str, media_type: &str| {
             let headers = headers(&[(header::HOST, host), (header::CONTENT_TYPE, media_type)]);
-            guard.check(RequestSource::of(caller.parse().ok()), &headers)
+            guard.check_change_request(RequestSource::of(caller.parse().ok()), &headers)
         };
         for caller in ["127.0.0.1", "127.3.2.1", "::1", "::ffff:127.0.0.1"] {
             for host in ["localhost", "LOCALHOST:18083", "127.0.0.1:18083", "[::1]:18083", "[::1]"] {
@@ -423,7 +425,10 @@ mod tests {
                 "{media_type}"
             );
         }
-        assert_eq!(guard.check(RequestSource::Local, &HeaderMap::new()), Err(AdminRefusal::ForeignHost));
+        assert_eq!(
+            guard.check_change_request(RequestSource::Local, &HeaderMap::new()),
+            Err(AdminRefusal::ForeignHost)
+        );
     }
 
     #[test]
@@ -440,8 +445,9 @@ mod tests {
     fn with_a_token_the_address_does_not_matter() {
         let token = AdminToken::parse_file(b"0123456789abcdef\n").unwrap();
         let guard = Guard::new(Some(token), None);
-        let check =
-            |value: &str| guard.check(RequestSource::Remote, &headers(&[(header::AUTHORIZATION, value)]));
+        let check = |value: &str| {
+            guard.check_change_request(RequestSource::Remote, &headers(&[(header::AUTHORIZATION, value)]))
+        };
         assert_eq!(check("Bearer 0123456789abcdef"), Ok(()));
         assert_eq!(check("bearer 0123456789abcdef"), Ok(()));
         for wrong in
@@ -458,7 +464,7 @@ mod tests {
             assert_eq!(check(none), Err(AdminRefusal::NoToken), "{none}");
         }
         let local = headers(&[(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")]);
-        assert_eq!(guard.check(RequestSource::Local, &local), Err(AdminRefusal::NoToken));
+        assert_eq!(guard.check_change_request(RequestSource::Local, &local), Err(AdminRefusal::NoToken));
     }
 
     #[test]
@@ -506,7 +512,7 @@ mod tests {
         assert_eq!(check("Basic abc"), Err(AdminRefusal::NoReadToken));
         assert_eq!(guard.check_read(None, &HeaderMap::new()), Err(AdminRefusal::NoReadToken));
         let reader = headers(&[(header::AUTHORIZATION, "Bearer 0123456789abcdef-read")]);
-        assert_eq!(guard.check(RequestSource::Local, &reader), Err(AdminRefusal::WrongToken));
+        assert_eq!(guard.check_change_request(RequestSource::Local, &reader), Err(AdminRefusal::WrongToken));
     }
 
     #[test]
@@ -514,11 +520,11 @@ mod tests {
         let guard = Guard::new(None, AdminToken::parse_file(b"0123456789abcdef-read").ok());
         let local = RequestSource::Local;
         let request = [(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")];
-        assert_eq!(guard.check(local, &headers(&request)), Ok(()));
-        assert_eq!(guard.check_telling(local, &headers(&request)), Err(AdminRefusal::NoReadToken));
+        assert_eq!(guard.check_change_request(local, &headers(&request)), Ok(()));
+        assert_eq!(guard.check_client_data_read(local, &headers(&request)), Err(AdminRefusal::NoReadToken));
         let mut reader = headers(&request);
         reader.extend(headers(&[(header::AUTHORIZATION, "Bearer 0123456789abcdef-read")]));
-        assert_eq!(guard.check_telling(local, &reader), Ok(()));
+        assert_eq!(guard.check_client_data_read(local, &reader), Ok(()));
     }
 
     #[test]

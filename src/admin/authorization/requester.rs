@@ -243,7 +243,11 @@ impl<S: Send + Sync> FromRequestParts<S> for Requester {
 
 /// Returns a subject for the audit log. Every subject has text that the sender has chosen.
 fn audit_subject_text(shared: &HandlerState, subject: &Sensitive, is_hidden: bool) -> String {
-    if is_hidden { String::new() } else { subject.without_secrets(|word| shared.guard.is_token(word)) }
+    if is_hidden {
+        String::new()
+    } else {
+        subject.without_secrets(|word| shared.guard.is_admin_or_read_token(word))
+    }
 }
 
 fn truncate_subject(mut subject: String, max: usize) -> String {

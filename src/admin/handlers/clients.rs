@@ -80,7 +80,7 @@ pub(in crate::admin) async fn kick(
     given: KickParameters,
 ) -> Result<Json<KickedView>, ApiError> {
     let Path(client) = id?;
-    requester.begins(format_args!("{} of {client}", given.session.what_goes()));
+    requester.begins(format_args!("{} of {client}", given.session.kick_target_description()));
     let question = KickClient { id: client.clone(), kick: given.session.into() };
     let replies = match question.kick {
         // A session that moves has no connection.
@@ -91,7 +91,7 @@ pub(in crate::admin) async fn kick(
     };
     let (nodes, missing) = replies.into_kicked();
     match nodes.is_empty() {
-        true => Err(no_client(&client, given.scope, &missing, given.session.what_goes())),
+        true => Err(no_client(&client, given.scope, &missing, given.session.kick_target_description())),
         false => Ok(Json(KickedView { client, nodes, missing })),
     }
 }

@@ -24,6 +24,6 @@ pub(in crate::admin) async fn confirm_access(view: &Arc<dyn NodeView>) -> Vec<Mi
         node,
         reason: "the change has not reached it yet, or its disk is full or fails".to_owned(),
     }));
-    missing.thin_sort();
+    missing.small_code_sort();
     missing
 }

@@ -91,7 +91,7 @@ pub(in crate::admin) async fn diagnose(
     let mut parts: Vec<_> = replies.into_iter().map(|(_, part)| part).collect();
     let mut incidents: Vec<_> =
         parts.iter_mut().flat_map(|part| std::mem::take(&mut part.incidents)).collect();
-    incidents.thin_sort_by_key(|incident| Reverse(incident.at_ms));
+    incidents.small_code_sort_by_key(|incident| Reverse(incident.at_ms));
     incidents.truncate(10);
     let newest = |part: &DiagnosisView| {
         (
@@ -107,7 +107,7 @@ pub(in crate::admin) async fn diagnose(
         for (_, reply) in ask(&shared, GetDenied { filters }, Scope::Cluster).await?.replies {
             view.denied_publishes.extend(reply);
         }
-        view.denied_publishes.thin_sort_by_key(|denied| Reverse(denied.at_ms));
+        view.denied_publishes.small_code_sort_by_key(|denied| Reverse(denied.at_ms));
         view.denied_publishes.truncate(10);
     }
     Ok(Json(view))
@@ -166,7 +166,7 @@ pub(in crate::admin) async fn test_rule(body: Body) -> JsonResult<RuleTestView> 
         )));
     }
     blocking(move || {
-        let filters = match Statement::parse_new(&sql) {
+        let filters = match Statement::parse_and_check_satisfiable(&sql) {
             Ok(statement) => statement.filters.iter().map(ToString::to_string).collect(),
             Err(mistake) => {
                 return Json(RuleTestView { mistake: Some(mistake.to_string()), ..RuleTestView::default() });

@@ -19,7 +19,7 @@ pub(in crate::admin) async fn list(
     given: ScopeParameter,
 ) -> Json<SinksView> {
     let mut view = shared.view.sinks(given.scope == Scope::Cluster).await;
-    view.sinks.iter_mut().for_each(|sink| sink.restrict_to(requester.audience()));
+    view.sinks.iter_mut().for_each(|sink| sink.redact_error_for(requester.audience()));
     Json(view)
 }
 

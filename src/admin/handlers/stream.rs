@@ -67,7 +67,7 @@ pub(in crate::admin) async fn watch(
         ends: now + EVENT_STREAM_DURATION_MAX,
         _permit: permit,
     };
-    let body = Body::from_stream(stream::unfold(watcher, EventWatcher::tell));
+    let body = Body::from_stream(stream::unfold(watcher, EventWatcher::next_event_message));
     Ok(event_stream(body))
 }
 
@@ -102,7 +102,7 @@ enum NextStreamItem {
 
 impl EventWatcher {
     /// Waits for the next message. Returns `None` at the end.
-    async fn tell(mut self) -> Option<(Result<String, Infallible>, EventWatcher)> {
+    async fn next_event_message(mut self) -> Option<(Result<String, Infallible>, EventWatcher)> {
         if self.next == NextStreamItem::Nothing || Instant::now() >= self.ends {
             return None;
         }

@@ -75,7 +75,7 @@ impl NodeReplies<Option<TopicCountReply>> {
                 _ => missing.push(Missing { node, reason: "it has not counted".to_owned() }),
             }
         }
-        missing.thin_sort();
+        missing.small_code_sort();
         TopTopicsView {
             seconds,
             by_messages: join(by_messages, limit),
@@ -133,7 +133,7 @@ mod tests {
                     heavy.add(&text, 1);
                     *exact.entry(text).or_default() += 1;
                 }
-                let (total, unlisted_max) = (heavy.total(), heavy.unlisted_max());
+                let (total, unlisted_max) = (heavy.total(), heavy.unlisted_weight_max());
                 truncate_ranking_for_reply(TopicRanking { topics: heavy.into_hitters(), total, unlisted_max })
             });
             let joined = join(rankings.collect(), limit);

@@ -117,9 +117,9 @@ pub(in crate::admin) async fn trace(
         over: false,
         text,
     };
-    watcher.tell_events(None, first.events);
+    watcher.append_trace_events(None, first.events);
     watcher.begin_on_others().await;
-    let body = Body::from_stream(stream::unfold(watcher, TraceWatcher::tell));
+    let body = Body::from_stream(stream::unfold(watcher, TraceWatcher::next_trace_message));
     Ok(event_stream(body))
 }
 
@@ -153,15 +153,15 @@ struct TraceWatcher {
 
 impl TraceWatcher {
     /// Waits for the next text. Returns `None` at the end.
-    async fn tell(mut self) -> Option<(Result<String, Infallible>, TraceWatcher)> {
+    async fn next_trace_message(mut self) -> Option<(Result<String, Infallible>, TraceWatcher)> {
         while self.text.is_empty() && !self.over {
             let now = Instant::now();
             if now >= self.ends {
                 if self.others {
-                    self.ask_for_the_last().await;
+                    self.collect_final_remote_events().await;
                 }
                 self.question.bytes = usize::MAX; // The waiting events are limited.
-                self.look();
+                self.read_local_events();
                 message(&mut self.text, "end", &serde_json::json!({"reason": "its time is over"}));
                 self.over = true;
             } else if now >= self.leaves {
@@ -198,7 +198,7 @@ impl TraceWatcher {
     }
 
     /// Collects the last events of other nodes, if they answer at once.
-    async fn ask_for_the_last(&mut self) {
+    async fn collect_final_remote_events(&mut self) {
         let begun = self.asking.take();
         let last = |watcher: &TraceWatcher| watcher.ask_others(Instant::now());
         for asking in [begun, None] {
@@ -221,16 +221,16 @@ impl TraceWatcher {
         };
         tokio::select! {
             answers = answers => self.handle_answers(answers),
-            () = sleep_until(self.look.min(self.ends)) => self.look(),
+            () = sleep_until(self.look.min(self.ends)) => self.read_local_events(),
             () = sleep_until(self.beat) => append(&mut self.text, format_args!(":\n\n")),
         }
     }
 
     /// Reads the node's own queue. This is short, because the trace has begun.
-    fn look(&mut self) {
+    fn read_local_events(&mut self) {
         let reply = self.question.events(&*self.view);
         let pause = if is_full_trace_batch(&reply.events) { Duration::ZERO } else { LOCAL_TRACE_POLL_EVERY };
-        self.tell_events(None, reply.events);
+        self.append_trace_events(None, reply.events);
         self.look = Instant::now() + pause;
     }
 
@@ -241,12 +241,12 @@ impl TraceWatcher {
         for (node, TraceReply { events, refused }) in replies {
             more |= is_full_trace_batch(&events);
             match refused {
-                None => self.tell_events(Some(&node), events),
+                None => self.append_trace_events(Some(&node), events),
                 Some(reason) => missing.push(Missing { node, reason }),
             }
         }
         self.ask = Instant::now() + if more { Duration::ZERO } else { REMOTE_TRACE_POLL_EVERY };
-        missing.thin_sort();
+        missing.small_code_sort();
         if missing != self.missing {
             message(&mut self.text, "missing", &MissingView { missing: missing.clone() });
             self.missing = missing;
@@ -254,7 +254,7 @@ impl TraceWatcher {
     }
 
     /// Adds events of this node, or of another one.
-    fn tell_events(&mut self, node: Option<&str>, events: Vec<TraceEvent>) {
+    fn append_trace_events(&mut self, node: Option<&str>, events: Vec<TraceEvent>) {
         let node = node.unwrap_or(&self.node).to_owned();
         // A node that was asked once must report where its trace begins again. No event has such a low number.
         let last = events.last().map_or(1, |event| event.number);

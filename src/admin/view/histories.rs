@@ -74,7 +74,7 @@ pub struct GapView {
 impl GapView {
     /// Returns the gaps, with those of one kind joined that touch each other.
     pub(crate) fn joined(mut gaps: Vec<GapView>) -> Vec<GapView> {
-        gaps.thin_sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
+        gaps.small_code_sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
         gaps.dedup_by(|next, gap| {
             let touches =
                 (next.lost, next.possible) == (gap.lost, gap.possible) && next.after_us <= gap.until_us;

@@ -52,7 +52,7 @@ pub struct SinkView {
 
 impl SinkView {
     /// Leaves only as much of the last error as this reader may see.
-    pub(crate) fn restrict_to(&mut self, audience: RedactionAudience) {
+    pub(crate) fn redact_error_for(&mut self, audience: RedactionAudience) {
         self.last_error.iter_mut().for_each(|it| it.text = Sensitive::new(&it.text).error_for(audience));
     }
 }

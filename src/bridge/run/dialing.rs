@@ -28,7 +28,7 @@ impl BridgeConnectionPair {
         if !std::mem::take(&mut self.lacks_bridge_bit) {
             let mut is_tried_without = false;
             loop {
-                match self.attempt(true).await {
+                match self.open_remote_with_timeout(true).await {
                     Err(BridgeConnectionError::NoBridgeBit { is_certain })
                         if is_certain || is_tried_without =>
                     {
@@ -37,14 +37,14 @@ impl BridgeConnectionPair {
                     // The broker may just have been down, behind a proxy that accepted the connection. So after a test
                     // connection without the bridge bit, the bit is tried once more.
                     Err(BridgeConnectionError::NoBridgeBit { .. }) => {
-                        disconnect_test_connection(self.attempt(false).await?).await
+                        disconnect_test_connection(self.open_remote_with_timeout(false).await?).await
                     }
                     opened => return opened,
                 }
                 is_tried_without = true;
             }
         }
-        let opened = self.attempt(false).await?;
+        let opened = self.open_remote_with_timeout(false).await?;
         self.lacks_bridge_bit = true;
         tracing::info!(
             bridge = self.config.name,
@@ -53,15 +53,21 @@ impl BridgeConnectionPair {
         Ok(opened)
     }
 
-    async fn attempt(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
-        tokio::time::timeout(BRIDGE_CONNECT_TIMEOUT, self.open(wants_bit))
+    async fn open_remote_with_timeout(
+        &self,
+        wants_bit: bool,
+    ) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
+        tokio::time::timeout(BRIDGE_CONNECT_TIMEOUT, self.open_remote(wants_bit))
             .await
             .unwrap_or(Err(BridgeConnectionError::Silent))
     }
 
-    async fn open(&self, wants_bit: bool) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
+    async fn open_remote(
+        &self,
+        wants_bit: bool,
+    ) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
         let limits = self.node.broker.context.limits();
-        let version = self.version().await.map_err(BridgeConnectionError::Unreachable)?;
+        let version = self.choose_remote_version().await.map_err(BridgeConnectionError::Unreachable)?;
         let stream = self
             .remote
             .connect(!self.topics.urgent.is_empty())
@@ -123,7 +129,7 @@ impl BridgeConnectionPair {
         let mut accepted =
             ConnAckLimits::of(&connack, version, self.config.keep_alive, limits.session.max_inflight);
         if self.mappings.iter().any(|topic| topic.out && topic.qos == QoS::ExactlyOnce) {
-            accepted.expect_exactly_once();
+            accepted.cap_in_flight_for_qos2();
         }
         accepted.peer.retain &= !self.options.without_retain;
         // If 3.1.1 is configured, both clusters may have the same name.
@@ -138,7 +144,7 @@ impl BridgeConnectionPair {
     /// only 5.0 messages carry the user properties that prevent loops.
     ///
     /// It is an error if the broker cannot be reached: it may be a RumorMQ that listens a moment later.
-    async fn version(&self) -> io::Result<ProtocolVersion> {
+    async fn choose_remote_version(&self) -> io::Result<ProtocolVersion> {
         if self.config.version == ProtocolVersion::V500 {
             return Ok(ProtocolVersion::V500);
         }

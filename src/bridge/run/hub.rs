@@ -69,10 +69,10 @@ pub(super) fn plan(granted: &EdgeTopics) -> BridgeTopicPlan {
         local_prefix: String::new(),
         remote_prefix: prefix.to_owned(),
     };
-    let up = granted.upward().map(|it| bridged(it, true, false));
+    let up = granted.filters_to_hub().map(|it| bridged(it, true, false));
     // Sparkplug births have QoS 0 and are not queued. So their certificates are bridged with QoS 1, in the same session
     // (urgent or ordinary) as the birth's topic.
-    let certificates = granted.upward().map(|it| BridgeTopic {
+    let certificates = granted.filters_to_hub().map(|it| BridgeTopic {
         local_prefix: SPARKPLUG_CERTIFICATE_PREFIX.to_owned(),
         remote_prefix: format!("{SPARKPLUG_CERTIFICATE_PREFIX}{}", granted.prefix),
         ..bridged(it, true, false)
@@ -85,8 +85,9 @@ pub(super) fn plan(granted: &EdgeTopics) -> BridgeTopicPlan {
         up.chain(certificates).map(|it| (&it).into()).collect(),
         urgent.chain(granted.urgent.clone()).collect(),
     );
-    plan.topics.extend(granted.downward().map(|it| TopicMapping::from(&bridged(it, false, true))));
-    plan.urgent.inward = granted.urgent_downward().into_iter().map(|it| (it, QoS::AtLeastOnce)).collect();
+    plan.topics.extend(granted.filters_to_edge().map(|it| TopicMapping::from(&bridged(it, false, true))));
+    plan.urgent.inward =
+        granted.urgent_filters_to_edge().into_iter().map(|it| (it, QoS::AtLeastOnce)).collect();
     // Control messages between edge and hub are queued directly, so they need a mapping but no subscription.
     let control = TopicFilter::parse(EDGE_CONTROL_TOPIC).expect("it is a filter");
     plan.topics.push(TopicMapping::from(&bridged(("", &control), true, true)));

@@ -103,7 +103,7 @@ impl BridgeTask {
         mut stopping: watch::Receiver<bool>,
     ) {
         // The module `edge` compares the retained messages of an edge, and needs no file for that.
-        self.prepare(dir.filter(|_| self.uplink.is_none())).await;
+        self.prepare_local_sessions(dir.filter(|_| self.uplink.is_none())).await;
         drop(preparing);
         tokio::select! {
             () = self.keep_connected() => {}
@@ -119,7 +119,7 @@ impl BridgeTask {
     }
 
     /// Gives the sessions on this node the topics of the configuration or of the grant.
-    async fn prepare(&mut self, dir: Option<Arc<DataDir>>) {
+    async fn prepare_local_sessions(&mut self, dir: Option<Arc<DataDir>>) {
         self.dividing.shutdown().await;
         let plan = match self.uplink.as_ref().map(|uplink| uplink.topics().borrow().clone()) {
             Some(granted) => {
@@ -144,9 +144,9 @@ impl BridgeTask {
         self.ordinary.prepare(&plan.ordinary, &plan.urgent, dir).await;
         let (ordinary, urgent) =
             (self.ordinary.local.clone(), self.urgent.as_ref().map(|it| it.local.clone()));
-        if !ordinary.divide_with(urgent.as_ref()) {
+        if !ordinary.reassign_urgent_topics(urgent.as_ref()) {
             spawn_in(&mut self.dividing, async move {
-                while !ordinary.divide_with(urgent.as_ref()) {
+                while !ordinary.reassign_urgent_topics(urgent.as_ref()) {
                     tokio::time::sleep(URGENT_TOPIC_MOVE_RETRY_EVERY).await;
                 }
             });
@@ -183,7 +183,7 @@ impl BridgeTask {
             pauses = pauses.saturating_add(1);
             let pause = BRIDGE_RECONNECT_BACKOFF.jittered(pauses, random());
             if is_planned {
-                self.prepare(None).await;
+                self.prepare_local_sessions(None).await;
                 tracing::info!("{error}");
             } else if let Some(uplink) = &self.uplink {
                 tracing::warn!(hub = uplink.address(), retry_in = ?pause, "{error}; the edge tries again: check its WAN link and any proxy, and `rumormq edges` at the hub");
@@ -273,7 +273,7 @@ impl BridgeTopicPlan {
             }
         }
         // Two mappings may yield the same urgent filter. The one with the higher QoS is kept.
-        urgent.outward.thin_sort_by(|one, other| other.cmp(one));
+        urgent.outward.small_code_sort_by(|one, other| other.cmp(one));
         urgent.outward.dedup_by(|one, other| one.0 == other.0);
         BridgeTopicPlan { topics, urgent_filters, ordinary, urgent }
     }

@@ -128,7 +128,7 @@ fn a_message_that_its_source_repeats_arrives_once() {
 #[test]
 fn no_message_waits_for_one_that_the_gate_holds_back() {
     let mut world = World::with(20, QoS::AtLeastOnce, 2);
-    world.window.handle_held(PacketId::MIN);
+    world.window.handle_postponed(PacketId::MIN);
     world.answer(2, QuotaExceeded);
     assert_eq!(world.sent(), [(2, true)]);
 }

@@ -101,7 +101,7 @@ impl ClientAccessControl {
         let ClientState { record, attachment, .. } = &mut *state;
         let access = self.access_of(&record.identity);
         let origin = || attachment.as_ref().map(AttachedConnection::origin);
-        record.identity.meet_conditions(
+        record.identity.resolve_conditional_rules(
             access.acl(),
             client.own_id(),
             |user| self.tables.roles_of(user),
@@ -122,8 +122,8 @@ impl ClientAccessControl {
             // grants must not empty its session.
             let Some(rights) = self.tables.edge_rights(name) else { return Ok(()) };
             let is_granted = match operation {
-                AclOperation::Receive(topic, _) => rights.topics.goes_down(topic),
-                AclOperation::Subscribe(filter, _) => rights.topics.covers_down(filter),
+                AclOperation::Receive(topic, _) => rights.topics.edge_may_read(topic),
+                AclOperation::Subscribe(filter, _) => rights.topics.edge_may_read_filter(filter),
                 AclOperation::Publish(..) => false,
             };
             return if is_granted { Ok(()) } else { Err(AclRefusal::NotGranted) };
@@ -168,7 +168,7 @@ impl ClientAccessControl {
         id: &str,
         topic: Topic<'_>,
     ) -> Result<(), AclRefusal> {
-        let recorded = record.recorded_topic(topic);
+        let recorded = record.strip_replay_prefix(topic);
         let topic = recorded.as_deref().and_then(|it| Topic::new(it).ok()).unwrap_or(topic);
         self.check(&record.identity, id, AclOperation::Receive(topic, record))
     }

@@ -104,7 +104,7 @@ impl ClientAccessControl {
         let mut state = client.lock();
         let record = &mut state.record;
         // Do not log each denial: subscriptions often match more than their clients may read.
-        if !record.begins_loss(clock::now()) {
+        if !record.note_drop_and_should_log(clock::now()) {
             return;
         }
         let (username, id) = (record.identity.username().map(str::to_owned), client.id());

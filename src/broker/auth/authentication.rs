@@ -100,7 +100,7 @@ impl ClientAccessControl {
         let scoped = self.access().scoped(identity, id, attachment.listener.as_deref());
         let mut identity = scoped.map_err(|denial| self.deny(denial, connect, attachment.peer))?;
         let access = self.access_of(&identity);
-        identity.meet_conditions(
+        identity.resolve_conditional_rules(
             access.acl(),
             id,
             |user| self.tables.roles_of(user),
@@ -125,7 +125,7 @@ impl ClientAccessControl {
     }
 
     /// Sets whether the node serves clients before it has the users of its cluster.
-    pub(crate) fn set_lacks_users(&self, lacks_users: bool) {
+    pub(crate) fn set_lacks_cluster_users(&self, lacks_users: bool) {
         self.lacks_users.store(lacks_users, Ordering::Relaxed);
     }
 
@@ -147,7 +147,7 @@ impl ClientAccessControl {
         self.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
         self.context.trace_denied(connect.client_id, denial);
         self.context.incidents.note(connect.client_id, IncidentKind::Refused, denial.to_string());
-        self.note_denied(denial, peer);
+        self.note_failed_authentication(denial, peer);
         if let Some(suppressed) = self.denials.may_log(denial, clock::now()) {
             let (client, username) = (connect.client_id, connect.username.unwrap_or_default());
             // A user name may be a token, which gives access to whoever reads the log.
@@ -208,7 +208,7 @@ pub(super) fn reason_code(denial: ConnectDenial) -> ReasonCode {
         | ConnectDenial::Disabled => ReasonCode::NotAuthorized,
         ConnectDenial::Method => ReasonCode::BadAuthenticationMethod,
         ConnectDenial::Busy | ConnectDenial::Connections => ReasonCode::QuotaExceeded,
-        ConnectDenial::Token(fault) if fault.is_for_others() => ReasonCode::NotAuthorized,
+        ConnectDenial::Token(fault) if fault.is_for_other_client_or_cluster() => ReasonCode::NotAuthorized,
         ConnectDenial::Token(_) | ConnectDenial::Service => ReasonCode::BadUserNameOrPassword,
         ConnectDenial::NoService | ConnectDenial::NoKeys | ConnectDenial::NoUsers => {
             ReasonCode::ServerUnavailable

@@ -75,7 +75,7 @@ impl AuthzCallout {
         }
         let access = permissions.access_of(identity);
         Some(AuthzCallout {
-            service: access.action_service(identity)?.clone(),
+            service: access.authz_callout_for(identity)?.clone(),
             actor: Arc::new(AuthzCalloutSubject {
                 client_id: client_id.into(),
                 username: identity.username().map(Into::into),
@@ -178,7 +178,7 @@ impl CachedAuthzVerdicts {
 impl ClientAccessControl {
     /// Returns a handle for asking the authorization service which jobs and history records a client may read. Returns
     /// `None` if the service is not asked about this client.
-    pub(crate) fn service_reads(
+    pub(crate) fn stored_read_authorizer(
         &self,
         client: &Client,
         answered: &Arc<tokio::sync::Notify>,
@@ -189,7 +189,7 @@ impl ClientAccessControl {
 
     /// Returns the service's decision about the will of a client that connects, if it has to be asked. The error is the
     /// reason code for CONNACK.
-    pub(crate) fn ask_about_will(
+    pub(crate) fn request_will_authorization(
         &self,
         connect: &Connect<'_>,
         identity: &Identity,

@@ -32,9 +32,9 @@ impl Default for AutoBan {
 
 impl ClientAccessControl {
     /// Counts a failed authentication, and bans the client's network when it reaches `ban_after_failures`.
-    pub(super) fn note_denied(&self, denial: ConnectDenial, peer: Option<SocketAddr>) {
+    pub(super) fn note_failed_authentication(&self, denial: ConnectDenial, peer: Option<SocketAddr>) {
         let limit = self.context.limits().rates.ban_after_failures;
-        let Some(peer) = peer.filter(|_| limit > 0 && denial.is_failure()) else { return };
+        let Some(peer) = peer.filter(|_| limit > 0 && denial.is_wrong_credentials()) else { return };
         let network = single_user_network_of(peer.ip());
         let name = network.to_string();
         if self.auto_ban.failures.note(&name, clock::now()) >= limit {

@@ -24,7 +24,7 @@ impl ClientAccessControl {
         let bans = &self.tables.bans;
         let address = peer.map(|peer| peer.ip());
         let is_banned = !bans.is_empty()
-            && !identity.is_node()
+            && !identity.is_internal_client()
             && bans.has(id, identity.username(), address, clock::cluster_ms());
         let denial = is_banned
             .then_some(ConnectDenial::Banned)
@@ -39,7 +39,8 @@ impl ClientAccessControl {
             attachment.signal.close(BrokerCloseReason::Disabled);
             return true;
         }
-        let Some(attachment) = state.attachment.as_ref().filter(|_| !bans.is_empty() && !identity.is_node())
+        let Some(attachment) =
+            state.attachment.as_ref().filter(|_| !bans.is_empty() && !identity.is_internal_client())
         else {
             return false;
         };

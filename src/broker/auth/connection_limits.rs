@@ -26,7 +26,7 @@ pub(crate) struct UserConnectionReservation<'a> {
 impl ClientAccessControl {
     /// Refuses a client whose user has all the connections that it may have. A client that replaces its own connection
     /// needs no further one.
-    pub(crate) fn check_connections(
+    pub(crate) fn check_user_connection_limit(
         &self,
         connect: &Connect<'_>,
         id: &str,
@@ -41,7 +41,7 @@ impl ClientAccessControl {
         }
     }
 
-    /// Like [`ClientAccessControl::check_connections`], and also reserves one of the user's connections for the client.
+    /// Like [`ClientAccessControl::check_user_connection_limit`], and also reserves one of the user's connections for the client.
     pub(crate) fn claim_connection<'a>(
         &'a self,
         connect: &Connect<'_>,
@@ -51,36 +51,42 @@ impl ClientAccessControl {
     ) -> Result<UserConnectionReservation<'a>, ConnectRefused> {
         if let Some((user, _)) = self.connection_limit(identity) {
             let mut claimed = self.claimed_connections.0.lock();
-            self.check_connections(connect, id, identity, peer)?;
-            self.replace_claim(&mut claimed, id, Some(user));
+            self.check_user_connection_limit(connect, id, identity, peer)?;
+            self.reassign_connection_slot(&mut claimed, id, Some(user));
         }
         Ok(UserConnectionReservation { permissions: self, id })
     }
 
     /// Counts a client against its user's limit of connections if it is connected, and frees its slot otherwise. Must
     /// not be called while the client's lock is held.
-    pub(crate) fn count_connection(&self, id: &str) {
-        if !self.tables.rights.had_limit() {
+    pub(crate) fn update_user_connection_count(&self, id: &str) {
+        if !self.tables.rights.ever_had_connection_limit() {
             return;
         }
         let mut claimed = self.claimed_connections.0.lock();
-        let connected = self.sessions.find(id).filter(|client| !client.is_asleep()).and_then(|client| {
-            let state = client.lock();
-            state.attachment.as_ref().map(|_| state.record.identity.clone())
-        });
+        let connected =
+            self.sessions.find(id).filter(|client| !client.is_packed_offline()).and_then(|client| {
+                let state = client.lock();
+                state.attachment.as_ref().map(|_| state.record.identity.clone())
+            });
         let user = connected.as_ref().and_then(|identity| self.connection_limit(identity));
-        self.replace_claim(&mut claimed, id, user.map(|(user, _)| user));
+        self.reassign_connection_slot(&mut claimed, id, user.map(|(user, _)| user));
     }
 
     fn connection_limit<'a>(&self, identity: &'a Identity) -> Option<(&'a str, u32)> {
-        let user = identity.username().filter(|_| self.tables.rights.had_limit())?;
+        let user = identity.username().filter(|_| self.tables.rights.ever_had_connection_limit())?;
         Some((user, self.tables.max_connections_of(user)?))
     }
 
-    fn replace_claim(&self, claimed: &mut HashMap<Box<str>, Box<str>>, id: &str, user: Option<&str>) {
+    fn reassign_connection_slot(
+        &self,
+        claimed: &mut HashMap<Box<str>, Box<str>>,
+        id: &str,
+        user: Option<&str>,
+    ) {
         let Some(cluster) = self.context.cluster() else { return };
         if let Some(former) = claimed.remove(id).filter(|former| Some(&**former) != user) {
-            cluster.sets.release_connection(&former, id, clock::now());
+            cluster.sets.release_user_connection(&former, id, clock::now());
         }
         if let Some(user) = user {
             cluster.sets.claim_connection(user, id, clock::now());
@@ -91,6 +97,6 @@ impl ClientAccessControl {
 
 impl Drop for UserConnectionReservation<'_> {
     fn drop(&mut self) {
-        self.permissions.count_connection(self.id);
+        self.permissions.update_user_connection_count(self.id);
     }
 }

@@ -93,10 +93,10 @@ impl ClientAccessControl {
     }
 
     /// Replaces the users and rules. They apply to clients that connect, and to new publishes and subscriptions of all
-    /// clients. Call `Subscriptions::apply_rules` for existing subscriptions.
+    /// clients. Call `Subscriptions::enforce_access_rules` for existing subscriptions.
     pub fn replace_access(&self, config: AccessConfig) {
         let mut access = self.access.write();
-        *access = Arc::new(access.successor(config));
+        *access = Arc::new(access.reconfigured(config));
         drop(access);
         self.generation.fetch_add(1, Ordering::Release);
     }
@@ -117,7 +117,7 @@ impl ClientAccessControl {
 
     /// Disconnects the clients whose certificates are revoked. Returns their number. It looks at every session, so it
     /// takes some time.
-    pub fn replace_revoked(&self, revoked: Arc<RevokedCertificates>) -> usize {
+    pub fn enforce_revoked_certificates(&self, revoked: Arc<RevokedCertificates>) -> usize {
         // A client that connects meanwhile is either found here, or sees the new list.
         *self.revoked.write() = revoked.clone();
         if revoked.is_empty() {

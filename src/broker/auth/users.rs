@@ -14,7 +14,7 @@ impl ClientAccessControl {
     ///
     /// # Errors
     /// The node asks no client for a password.
-    pub fn require_passwords(&self) -> Result<(), UserRefused> {
+    pub fn check_password_login_enabled(&self) -> Result<(), UserRefused> {
         self.access().checks_passwords().then_some(()).ok_or(UserRefused::NoPasswords)
     }
 

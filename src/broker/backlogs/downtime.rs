@@ -21,7 +21,7 @@ impl BacklogBudgetEnforcer {
         let may_have_ended = self.sessions.has_due_timer(until.now);
         for client in self.sessions.clients() {
             if !may_have_ended
-                && let Err(mut guard) = client.lock_without_waking()
+                && let Err(mut guard) = client.lock_without_unpacking()
                 && guard.sleeper().backlog().is_none_or(|it| it.expires_ms() > until_ms)
             {
                 continue;
@@ -31,12 +31,14 @@ impl BacklogBudgetEnforcer {
             let lost = || {
                 if has_ended { state.session.owed() } else { state.session.backlog().expired(until, &steps) }
             };
-            blocks.note_exit(exit, BacklogReceiver::Client(client.id()), lost);
+            blocks.note_messages_removed(exit, BacklogReceiver::Client(client.id()), lost);
             sessions += u64::from(has_ended);
         }
         self.context.with_groups(|groups| {
             for (share, backlog) in groups.backlogs() {
-                blocks.note_exit(exit, BacklogReceiver::Group(share), || backlog.expired(until, &steps));
+                blocks.note_messages_removed(exit, BacklogReceiver::Group(share), || {
+                    backlog.expired(until, &steps)
+                });
             }
         });
         if sessions > 0 {

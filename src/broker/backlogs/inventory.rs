@@ -25,7 +25,7 @@ pub(super) struct LargestBacklogSizes {
 impl BacklogBudgetEnforcer {
     /// Tells the site the sizes of the largest backlogs of groups, sinks and histories, if one has changed by more than
     /// a quarter and two successive counts agree.
-    pub(super) fn take_inventory(&self, last: &mut LargestBacklogSizes, now: Instant) {
+    pub(super) fn gossip_largest_backlogs(&self, last: &mut LargestBacklogSizes, now: Instant) {
         let Some(cluster) = self.context.cluster().filter(|_| last.due.is_none_or(|due| due <= now)) else {
             return;
         };
@@ -39,11 +39,11 @@ impl BacklogBudgetEnforcer {
                 .into_iter()
                 .map(|(name, records)| (BacklogReceiver::History(&name).to_string(), records)),
         );
-        all.thin_sort_by_key(|(_, count)| Reverse(*count));
+        all.small_code_sort_by_key(|(_, count)| Reverse(*count));
         all.truncate(REPORTED_BACKLOG_NAMES_MAX.0);
         all.iter_mut()
             .for_each(|(name, _)| name.truncate(name.floor_char_boundary(REPORTED_BACKLOG_NAMES_MAX.1)));
-        all.thin_sort_by_key(|(name, _)| name.clone());
+        all.small_code_sort_by_key(|(name, _)| name.clone());
         let is_near = |other: &[(String, u64)]| {
             all.len() == other.len()
                 && all
@@ -59,13 +59,13 @@ impl BacklogBudgetEnforcer {
 
     /// Tells the other nodes that this node stops with no waiting message, if that is so and it has no replica to show
     /// it.
-    pub fn announce_if_empty(&self) {
+    pub fn report_stop_if_no_backlog(&self) {
         let (Some(cluster), blocks) = (self.context.cluster(), &self.context.blocks) else { return };
         let now = crate::machine::clock::now();
         if cluster.replicas.replica_holder_of(&cluster.context.me()).is_none()
             && !blocks.has_any()
             && blocks.loose_bytes() == 0
-            && self.context.with_groups(|it| it.count() + it.lent_count()) == 0
+            && self.context.with_groups(|it| it.count() + it.leased_or_paused_count()) == 0
             && cluster.context.peers().iter().all(|peer| cluster.streams.backlog(peer, now).messages == 0)
             && self.sessions.clients().all(|client| client.queued_bytes().0 == 0)
         {

@@ -55,7 +55,7 @@ struct BacklogDropResult {
 
 impl BacklogBudgetEnforcer {
     /// Keeps the backlogs within the budgets. Called periodically.
-    pub(in crate::broker) fn review_backlogs(&self, now: Instant) {
+    pub(in crate::broker) fn enforce_budgets(&self, now: Instant) {
         let (blocks, mut due) = (&self.context.blocks, self.due.lock());
         let (budget, is_due) = (blocks.budget(), |at: Option<Instant>| at.is_none_or(|at| at <= now));
         let sleepers = &self.storage.sleepers;
@@ -63,13 +63,14 @@ impl BacklogBudgetEnforcer {
             || budget.excess(BacklogUsage { disk: 0, ..blocks.usage() }, RECOVER_BELOW_BUDGET_PERCENT) > 0;
         // Move more queues into blocks only when the previous ones are saved, or memory is short. Otherwise each save
         // would take longer than the one before, and publishers wait for saves.
-        let may_seal = self.storage.gate.safe() >= due.sleepers || is_short();
+        let may_seal = self.storage.gate.last_durable_batch() >= due.sleepers || is_short();
         if may_seal && page_out_packed_sessions(sleepers, &self.context, is_short) {
-            due.sleepers = self.storage.next_batch();
+            due.sleepers = self.storage.next_batch_number();
         }
-        let has_too_many = || blocks.loose_bytes() > budget.loose_max() + sleepers.counts().loose_bytes;
+        let has_too_many =
+            || blocks.loose_bytes() > budget.bytes_outside_blocks_max() + sleepers.counts().loose_bytes;
         if has_too_many() && is_due(due.sealing) {
-            self.seal_short_queues();
+            self.move_short_queues_to_blocks();
             // Pause, so that scanning the queues takes at most a tenth of the time, and less if it frees too little.
             let pause = if has_too_many() { DROPPED_STORAGE_FREED_WITHIN } else { Duration::ZERO };
             due.sealing = Some(now + pause + 10 * clock::since(now));
@@ -84,17 +85,17 @@ impl BacklogBudgetEnforcer {
             (due.records, due.freed) = (Some(now + DROPPED_STORAGE_FREED_WITHIN), freed);
         }
         if budget.excess(blocks.usage(), WARN_AT_BUDGET_PERCENT) > 0 {
-            blocks.unused();
+            blocks.mark_and_list_unused();
         }
         let usage = blocks.usage();
-        self.histories.watch_flood(usage);
+        self.histories.update_memory_pressure(usage);
         // Leave histories out of the usage: dropped records will be freed soon, and the rest can be dropped at any
         // time.
         let usage = match budget.excess(usage, WARN_AT_BUDGET_PERCENT) {
             0 => usage,
             _ => {
                 let freed = if is_due(due.records) { 0 } else { due.freed };
-                budget.without_blocks(
+                budget.subtract_block_bytes(
                     usage,
                     freed + self.histories.sizes().values().map(|it| it.bytes).sum::<usize>(),
                 )
@@ -115,17 +116,17 @@ impl BacklogBudgetEnforcer {
         blocks.note_full(budget.refuses(usage));
         let excess = budget.to_drop(usage);
         if excess > 0 && is_due(due.relief) {
-            self.relieve(excess, usage);
+            self.drop_messages_to_free(excess, usage);
             self.context.activity.note();
             due.relief = Some(clock::now() + DROPPED_STORAGE_FREED_WITHIN);
         }
-        let (limit, used) = budget.of_blocks(blocks.usage());
-        self.storage.accept_blocks(
+        let (limit, used) = budget.block_limit_and_usage(blocks.usage());
+        self.storage.refetch_evicted_replica_bodies(
             (limit / 100 * RECOVER_BELOW_BUDGET_PERCENT)
-                .min(self.histories.room_for_blocks())
+                .min(self.histories.eviction_threshold_bytes())
                 .saturating_sub(used),
         );
-        self.take_inventory(&mut due.inventory, now);
+        self.gossip_largest_backlogs(&mut due.inventory, now);
         if self.context.phase() >= crate::custody::NodePhase::Serving
             && let Some(lacks_replica) = blocks.losses.take_lost_node()
         {
@@ -139,14 +140,16 @@ impl BacklogBudgetEnforcer {
     }
 
     /// Moves queued messages into blocks, for each queue that has at least half the average of bytes outside blocks.
-    fn seal_short_queues(&self) {
-        let sizes: Vec<(usize, Arc<Client>)> = self.backlogs(|state| state.session.backlog().loose_bytes());
-        let groups = self.group_backlogs(Backlog::loose_bytes);
+    fn move_short_queues_to_blocks(&self) {
+        let sizes: Vec<(usize, Arc<Client>)> =
+            self.unpacked_backlog_sizes(|state| state.session.backlog().loose_bytes());
+        let groups = self.group_backlog_sizes(Backlog::loose_bytes);
         let count = (sizes.len() + groups.len()).max(1);
         let average =
             (sizes.iter().map(|it| it.0).chain(groups.iter().map(|it| it.0))).sum::<usize>() / count;
         let blocks = &self.context.blocks;
-        let window = (blocks.budget().loose_max() / 2 / count).clamp(1, blocks.budget().window_bytes());
+        let window =
+            (blocks.budget().bytes_outside_blocks_max() / 2 / count).clamp(1, blocks.budget().window_bytes());
         for (_, share) in groups.iter().filter(|(bytes, _)| 2 * bytes >= average) {
             self.context.with_groups(|it| it.seal(share, window));
         }
@@ -160,10 +163,11 @@ impl BacklogBudgetEnforcer {
     fn purge_backlogs(&self) {
         let (blocks, clocks) = (&self.context.blocks, InstantWallConverter::read());
         let steps = blocks.clock.steps();
-        let mut clients = self.backlogs(|state| usize::from(state.session.backlog().may_need_purge(clocks)));
+        let mut clients =
+            self.unpacked_backlog_sizes(|state| usize::from(state.session.backlog().may_need_purge(clocks)));
         let (sleepers, lost) = (&self.storage.sleepers, blocks.lost());
         if sleepers.take_expired(clocks.wall_ms) || !lost.is_empty() {
-            clients.extend(self.sleeping_backlogs(|backlog| {
+            clients.extend(self.packed_backlog_sizes(|backlog| {
                 sleepers.note_expiry(backlog);
                 usize::from(backlog.needs_purge(clocks.wall_ms, &lost))
             }));
@@ -172,12 +176,12 @@ impl BacklogBudgetEnforcer {
             let mut state = client.lock();
             let lost = state.session.remove_lost(blocks);
             if lost.count() > 0 {
-                blocks.note_exit(
+                blocks.note_messages_removed(
                     BacklogRemovalReason::Loss(LossReason::Damage),
                     BacklogReceiver::Client(client.id()),
                     || lost,
                 );
-                state.note_stored_form();
+                state.note_unsaved_internal_change();
                 self.context.page_backlog(&client, &mut state);
             }
             state.session.purge_runs(clocks, &steps);
@@ -187,15 +191,17 @@ impl BacklogBudgetEnforcer {
                     BacklogRemovalReason::End(NoLongerOwedReason::Expired),
                     BacklogReceiver::Client(client.id()),
                 );
-                self.context.blocks.note_exit(exit, receiver, || CountedPublishIds::unnamed(expired));
-                state.note_stored_form();
+                self.context
+                    .blocks
+                    .note_messages_removed(exit, receiver, || CountedPublishIds::unnamed(expired));
+                state.note_unsaved_internal_change();
                 self.context.page_backlog(&client, &mut state);
             }
         }
-        for (_, share) in self.group_backlogs(|backlog| usize::from(backlog.may_need_purge(clocks))) {
+        for (_, share) in self.group_backlog_sizes(|backlog| usize::from(backlog.may_need_purge(clocks))) {
             let lost =
                 self.context.with_groups(|it| it.change(&share, |backlog| backlog.remove_lost(blocks)));
-            blocks.note_exit(
+            blocks.note_messages_removed(
                 BacklogRemovalReason::Loss(LossReason::Damage),
                 BacklogReceiver::Group(&share),
                 || lost,
@@ -213,7 +219,7 @@ impl BacklogBudgetEnforcer {
     /// Frees about this many bytes. Drops expired messages first, then message bodies in replicas, which their own
     /// nodes still have. Then drops messages for offline clients and groups, for connected ones, and last for other
     /// nodes.
-    fn relieve(&self, mut bytes: usize, usage: BacklogUsage) {
+    fn drop_messages_to_free(&self, mut bytes: usize, usage: BacklogUsage) {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let queued = || {
             let of_clients = self.queued_bytes(false).into_iter().chain(self.queued_bytes(true));
@@ -228,11 +234,11 @@ impl BacklogBudgetEnforcer {
         let budget = blocks.budget();
         let of_blocks = budget.disk.map_or(bytes, |_| budget.to_drop(BacklogUsage { memory: 0, ..usage }));
         let answers = |node: &_| cluster.is_some_and(|cluster| cluster.context.answers(node));
-        bytes = bytes.saturating_sub(self.storage.decline_blocks(of_blocks, answers));
+        bytes = bytes.saturating_sub(self.storage.evict_replica_bodies(of_blocks, answers));
         for is_connected in [false, true] {
             let clients = self.queued_bytes(is_connected);
-            let mut groups = self.group_backlogs(Backlog::bytes);
-            groups.retain(|(_, share)| self.shares.has_connected(share) == is_connected);
+            let mut groups = self.group_backlog_sizes(Backlog::bytes);
+            groups.retain(|(_, share)| self.shares.has_any_connected_member(share) == is_connected);
             let sizes = clients.iter().map(|it| it.0).chain(groups.iter().map(|it| it.0));
             let mut largest: BinaryHeap<(usize, usize)> = sizes.zip(0..).collect();
             while let Some((_, at)) = largest.pop().filter(|_| bytes > 0) {
@@ -252,7 +258,7 @@ impl BacklogBudgetEnforcer {
         if let Some((node, dropped)) =
             cluster.filter(|_| bytes > 0).and_then(|it| it.streams.drop_from_largest(bytes))
         {
-            blocks.note_exit(
+            blocks.note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Budget),
                 BacklogReceiver::Node(node.as_str()),
                 || dropped,
@@ -268,12 +274,12 @@ impl BacklogBudgetEnforcer {
 
     fn drop_oldest_of(&self, client: &Arc<Client>, reason: LossReason) -> BacklogDropResult {
         let mut state = client.lock();
-        let (freed, dropped) = (state.session.backlog().cost_of_oldest(), state.session.drop_oldest());
+        let (freed, dropped) = (state.session.backlog().bytes_freed_by_oldest(), state.session.drop_oldest());
         let messages = dropped.count();
-        state.note_stored_form();
+        state.note_unsaved_internal_change();
         self.context.page_backlog(client, &mut state);
         let exit = state.record.loss(reason, self.context.phase());
-        self.context.blocks.note_exit(exit, BacklogReceiver::Client(client.id()), || dropped);
+        self.context.blocks.note_messages_removed(exit, BacklogReceiver::Client(client.id()), || dropped);
         BacklogDropResult { messages, freed, left: state.session.backlog().bytes() }
     }
 
@@ -281,15 +287,15 @@ impl BacklogBudgetEnforcer {
         self.context.with_groups(|it| {
             let exit = it.loss_of_oldest(share, LossReason::Budget);
             let (freed, dropped) =
-                (it.backlog(share).map_or(0, Backlog::cost_of_oldest), it.drop_oldest(share));
+                (it.backlog(share).map_or(0, Backlog::bytes_freed_by_oldest), it.drop_oldest(share));
             let messages = dropped.count();
-            self.context.blocks.note_exit(exit, BacklogReceiver::Group(share), || dropped);
+            self.context.blocks.note_messages_removed(exit, BacklogReceiver::Group(share), || dropped);
             BacklogDropResult { freed, messages, left: it.backlog(share).map_or(0, Backlog::bytes) }
         })
     }
 
     /// Returns the shared subscriptions for whose backlogs `size` is not zero, each with that size.
-    fn group_backlogs(
+    fn group_backlog_sizes(
         &self,
         size: impl Fn(&Backlog<GroupBacklogEntry>) -> usize,
     ) -> Vec<(usize, Arc<SubscriptionFilter>)> {
@@ -302,18 +308,19 @@ impl BacklogBudgetEnforcer {
     }
 
     /// Returns the clients for which `size` is not zero, each with that size. Skips sleepers (packed offline sessions).
-    fn backlogs(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
+    fn unpacked_backlog_sizes(&self, size: impl Fn(&ClientState) -> usize) -> Vec<(usize, Arc<Client>)> {
         clients_with_nonzero_size(self.sessions.awake(), |client| {
-            client.lock_without_waking().map_or(0, |state| size(&state))
+            client.lock_without_unpacking().map_or(0, |state| size(&state))
         })
     }
 
-    /// Like [`BacklogBudgetEnforcer::backlogs`], for sleepers: offline sessions that are packed to save memory.
-    fn sleeping_backlogs(
+    /// Like [`BacklogBudgetEnforcer::unpacked_backlog_sizes`], for sleepers: offline sessions that are packed to save memory.
+    fn packed_backlog_sizes(
         &self,
         size: impl Fn(&PackedBacklog<QueuedMessage>) -> usize,
     ) -> Vec<(usize, Arc<Client>)> {
-        let of_sleeper = |client: &Client| client.lock_without_waking().err()?.sleeper().backlog().map(&size);
+        let of_sleeper =
+            |client: &Client| client.lock_without_unpacking().err()?.sleeper().backlog().map(&size);
         clients_with_nonzero_size(self.sessions.clients(), |client| of_sleeper(client).unwrap_or(0))
     }
 
@@ -330,8 +337,8 @@ impl BacklogBudgetEnforcer {
 
     /// Reports the losses since the last call in the log, the metrics and the events. Returns whether there were any.
     fn report_new_losses(&self) -> bool {
-        self.context.cluster().inspect(|it| it.sets.share_losses(clock::now()));
-        let losses = self.context.blocks.losses.take_new();
+        self.context.cluster().inspect(|it| it.sets.replicate_loss_report(clock::now()));
+        let losses = self.context.blocks.losses.take_unreported();
         let doubt = |is_certain| if is_certain { "" } else { "it is possible that " };
         for ReceiverLoss { reason, is_certain, receiver, publishes } in &losses {
             let (messages, publishes) = (publishes.count(), format!("{publishes:.LOSS_REPORT_RANGES_MAX$}"));

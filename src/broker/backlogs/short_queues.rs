@@ -19,15 +19,15 @@ pub fn page_out_packed_sessions(
     is_short: impl Fn() -> bool,
 ) -> bool {
     let (budget, mut sealed) = (context.blocks.budget(), 0);
-    while sleepers.counts().loose_bytes > budget.sleeping_max()
+    while sleepers.counts().loose_bytes > budget.packed_session_bytes_max()
         && (sealed < QUEUES_PAGED_OUT_PER_TICK || is_short())
     {
         let (mut block, mut clients) = (SharedBlockBuilder::new(&context.blocks), Vec::<Arc<Client>>::new());
         while !block.is_full()
             && clients.len() < QUEUES_PAGED_OUT_PER_TICK
-            && let Some(client) = sleepers.pop_unsealed()
+            && let Some(client) = sleepers.pop_next_to_page_out()
         {
-            let mut guard = client.lock_without_waking().err();
+            let mut guard = client.lock_without_unpacking().err();
             if let Some(backlog) = guard.as_mut().and_then(|guard| guard.sleeper().backlog()) {
                 block.add(backlog.loose());
                 clients.push(client.clone());
@@ -38,7 +38,7 @@ pub fn page_out_packed_sessions(
         }
         let _kept_meanwhile = block.finish(InstantWallConverter::read());
         for client in &clients {
-            if let Err(sleeper) = client.lock_without_waking() {
+            if let Err(sleeper) = client.lock_without_unpacking() {
                 let mut state = sleeper.wake();
                 context.seal(0, &mut state);
                 state.session.join_last_runs(&context.blocks);

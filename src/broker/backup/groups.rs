@@ -42,14 +42,14 @@ impl SessionsBackup {
         let next = cluster.shared.with_backlogs(|waiting| {
             waiting.close_pages();
             let mut all: Vec<_> = match from
-                .is_some_and(|from| BacklogKey::is_of_records(&from.0.to_string()))
+                .is_some_and(|from| BacklogKey::is_history_key(&from.0.to_string()))
             {
                 true => {
                     waiting.parts().map(|(part, pages)| (BacklogKey::from(part).stored(), pages)).collect()
                 }
                 false => waiting.all_backlogs().map(|(share, backlog)| (share.clone(), backlog)).collect(),
             };
-            all.thin_sort_by_key(|(key, _)| key.clone());
+            all.small_code_sort_by_key(|(key, _)| key.clone());
             for (share, backlog) in all.iter().filter(|it| from.is_none_or(|from| *it.0 >= from.0)) {
                 let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
                 let has_room = |run: &&MessageRun| {
@@ -62,7 +62,7 @@ impl SessionsBackup {
                 let loose = backlog
                     .loose()
                     .iter()
-                    .chain(waiting.all_lent(share))
+                    .chain(waiting.leased_or_paused_jobs(share))
                     .filter(|it| (first..end.unwrap_or(u64::MAX)).contains(&it.place));
                 parts.push((share.clone(), first, loose.cloned().collect::<Vec<_>>(), runs));
                 if let Some(end) = end {
@@ -74,12 +74,12 @@ impl SessionsBackup {
         let mut entries = Vec::new();
         for (share, first, mut loose, runs) in parts {
             for run in runs {
-                let loaded = cluster.context.blocks().load_now(&run).ok_or(IncompleteBacklog)?;
+                let loaded = cluster.context.blocks().load_blocking(&run).ok_or(IncompleteBacklog)?;
                 loose.extend(
                     loaded.entries::<GroupBacklogEntry>(clocks).0.into_iter().filter(|it| it.place >= first),
                 );
             }
-            loose.thin_sort_by_key(|entry| entry.place);
+            loose.small_code_sort_by_key(|entry| entry.place);
             entries.push((share, loose));
         }
         for (share, entries) in entries {
@@ -129,7 +129,7 @@ impl BackupImporter {
                     let message = std::sync::Arc::unwrap_or_clone(it.message).named(None);
                     waiting.insert(SharedMessage::new(message.into(), share.clone(), key));
                 });
-                waiting.await_member(&share, clock::now() + IMPORTED_GROUP_MEMBER_TIMEOUT);
+                waiting.keep_for_member_until(&share, clock::now() + IMPORTED_GROUP_MEMBER_TIMEOUT);
             });
         }
     }

@@ -76,7 +76,7 @@ impl SessionsBackup {
         let (record, mut image) = {
             let state = client.lock();
             let record = &state.record;
-            if !record.is_here() || record.expiry.is_zero() || record.identity.is_node() {
+            if !record.is_here() || record.expiry.is_zero() || record.identity.is_internal_client() {
                 return Ok(None);
             }
             (SessionRecordSnapshot::of(record).write(), state.session.image())
@@ -90,7 +90,7 @@ impl SessionsBackup {
         let count = image.runs.iter().take_while(has_room).count();
         let next = image.runs.drain(count..).next().map(|run| run.first());
         let SessionProtocolSnapshot { progress, messages, .. } =
-            image.without_runs(blocks, clocks).ok_or(IncompleteBacklog)?;
+            image.with_runs_inlined(blocks, clocks).ok_or(IncompleteBacklog)?;
         let part =
             messages.into_iter().filter(|(number, _)| (first..next.unwrap_or(u64::MAX)).contains(number));
         let queued = part.map(|(number, queued)| {
@@ -243,13 +243,13 @@ impl BackupImporter {
         let cluster = self.context.cluster().ok_or(RestoreSkipReason::Malformed)?;
         // The record is checked before the claim, because other nodes learn of the claim.
         let filters = SessionRecordSnapshot::read(&record)?.into_record()?.subscriptions.into_keys();
-        let claim = cluster.sets.claim_missing(id, clock::now()).ok_or(RestoreSkipReason::Exists)?;
+        let claim = cluster.sets.claim_if_unowned(id, clock::now()).ok_or(RestoreSkipReason::Exists)?;
         let head =
             SessionSnapshotHeader { client: id.to_owned(), record, ..SessionSnapshotHeader::default() };
         let image = SessionSnapshot { head, body, ancestry: Default::default() };
-        self.installer.create_from_image(image, claim, SessionSnapshotSource::Backup)?;
+        self.installer.create_from_snapshot(image, claim, SessionSnapshotSource::Backup)?;
         if let Some(client) = self.sessions.find(id) {
-            self.delivery.correct_missed(&client, &self.changed_topics.lock());
+            self.delivery.send_missed_retained(&client, &self.changed_topics.lock());
         }
         self.groups.lock().groups.extend(filters.filter(|it| it.share.is_some()));
         self.next_parts.lock().extend(next.map(|next| (id.to_owned(), next)));
@@ -282,9 +282,9 @@ impl BackupImporter {
             return Err(RestoreSkipReason::Gone);
         }
         state.session.append_imported(messages.queued(queued).map(|(_, queued)| queued), batch.now);
-        state.note_stored_form();
+        state.note_unsaved_internal_change();
         self.context.page_backlog(&client, &mut state);
-        batch.touch_locked(&client, &mut state);
+        batch.mark_for_flush_locked(&client, &mut state);
         drop(state);
         batch.finish(&self.context.metrics);
         imports.extend(next.map(|next| (id, next)));
@@ -311,7 +311,7 @@ impl BackupImporter {
         if self.retained.contains(summary.topic) || ends_ms.is_some_and(|ends_ms| ends_ms <= clocks.wall_ms) {
             return Ok(false);
         }
-        let expires_at = ends_ms.map(|ends_ms| clocks.to_instant(ends_ms));
+        let expires_at = ends_ms.map(|ends_ms| clocks.to_future_instant(ends_ms));
         let retained = value::with_decoded_retained(&entry, expires_at, |message| {
             self.retained.retain(message, None, RetainedWriteOrder::Now, clocks.now)
         });

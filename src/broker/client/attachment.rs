@@ -76,7 +76,7 @@ pub struct ConnectionSignal {
 
 impl ConnectionSignal {
     /// Creates the signal of a connection that a task reads. That task answers [`ConnectionSignal::finish_received`].
-    pub fn of_task() -> ConnectionSignal {
+    pub fn for_reading_task() -> ConnectionSignal {
         ConnectionSignal { followers: Mutex::new(Some(Vec::new())), ..ConnectionSignal::default() }
     }
 
@@ -91,12 +91,12 @@ impl ConnectionSignal {
 
     /// Returns how many tasks wait for the connection to handle its received packets. A socket read after this call
     /// gets all packets that these tasks wait for.
-    pub fn followers(&self) -> usize {
+    pub fn input_waiter_count(&self) -> usize {
         self.followers.lock().as_ref().map_or(0, Vec::len)
     }
 
     /// Tells the first `count` waiting tasks that the connection has handled the packets that they wait for.
-    pub fn release_followers(&self, count: usize) {
+    pub fn release_input_waiters(&self, count: usize) {
         if count > 0
             && let Some(followers) = &mut *self.followers.lock()
         {

@@ -70,7 +70,7 @@ impl DurabilityGate {
     }
 
     /// Holds all output of persistent sessions back until the changes behind it are synced.
-    pub fn wait_for_disk(&self) {
+    pub fn require_disk_sync(&self) {
         self.for_sync.store(true, Ordering::Relaxed);
         self.note_disk(true);
     }
@@ -86,12 +86,12 @@ impl DurabilityGate {
     }
 
     /// Sets whether output waits for a disk sync while there is no keeper, which protects the rows of SQL rules.
-    pub fn sync_for_rows(&self, syncs: bool) {
+    pub fn set_sync_for_rule_rows(&self, syncs: bool) {
         self.for_rows.store(syncs, Ordering::Relaxed);
     }
 
     /// Returns how durable a batch of changes has to be before clients are told of them.
-    pub fn promise(&self) -> DiskDurabilityLevel {
+    pub fn required_durability(&self) -> DiskDurabilityLevel {
         match (self.waits_for_disk(), self.for_rows.load(Ordering::Relaxed)) {
             (true, _) => DiskDurabilityLevel::Synced,
             (false, true) => DiskDurabilityLevel::SyncedOrReplicated,
@@ -118,12 +118,12 @@ impl DurabilityGate {
     }
 
     /// Records that all batches up to this number are safe: written, and on the keeper.
-    pub fn note_safe(&self, batch: u64) {
+    pub fn note_batch_durable(&self, batch: u64) {
         self.safe.store(batch, Ordering::Release);
     }
 
     /// Returns the number of the last batch that is safe: written, and on the keeper.
-    pub fn safe(&self) -> u64 {
+    pub fn last_durable_batch(&self) -> u64 {
         self.safe.load(Ordering::Acquire)
     }
 
@@ -134,7 +134,7 @@ impl DurabilityGate {
 
     /// Registers a publisher's turn (burst of deliveries) that subscribers have not fully acknowledged, so that a save
     /// can confirm it instead.
-    pub(super) fn add_turn(
+    pub(super) fn add_unsaved_burst(
         &self,
         turn: Arc<UnsavedDeliveryBurst>,
         deliveries: u32,
@@ -142,19 +142,20 @@ impl DurabilityGate {
         since: Instant,
     ) {
         let turns = if has_jobs { &self.job_turns } else { &self.turns };
-        if turns.lock().handle_turn(turn, deliveries, since) {
+        if turns.lock().handle_unacked_deliveries(turn, deliveries, since) {
             self.wake.notify_one();
         }
     }
 
     /// Requests a save if a publisher has waited too long for its subscribers' acknowledgements. Otherwise returns when
     /// to call again.
-    pub fn poll_turns(&self, keeper_round_trip: Duration, now: Instant) -> Option<Instant> {
+    pub fn poll_unsaved_bursts(&self, keeper_round_trip: Duration, now: Instant) -> Option<Instant> {
         let lists = [(&self.turns, keeper_round_trip), (&self.job_turns, Duration::ZERO)].into_iter();
-        let due =
-            lists.filter_map(|(turns, more)| turns.lock().poll_due(more, |turn| turn.is_over())).min()?;
+        let due = lists
+            .filter_map(|(turns, more)| turns.lock().poll_save_deadline(more, |turn| turn.is_over()))
+            .min()?;
         if due <= now {
-            self.want_messages();
+            self.request_message_save();
             self.wants_batch.swap(true, Ordering::AcqRel);
         }
         (due > now).then_some(due)
@@ -168,9 +169,9 @@ impl DurabilityGate {
     /// Takes the publishers' unconfirmed turns (bursts of deliveries) that have added jobs to queues. Call this before
     /// a batch collects jobs and sessions. Returns `None` if the publishers keep waiting for workers to finish the
     /// jobs.
-    pub fn take_job_turns(&self) -> Option<Vec<Arc<UnsavedDeliveryBurst>>> {
+    pub fn take_bursts_with_jobs(&self) -> Option<Vec<Arc<UnsavedDeliveryBurst>>> {
         let (are_wanted, mut turns) = (self.wants_jobs.swap(false, Ordering::AcqRel), self.job_turns.lock());
-        if !are_wanted && turns.poll_due(Duration::ZERO, |turn| turn.is_over()).is_some() {
+        if !are_wanted && turns.poll_save_deadline(Duration::ZERO, |turn| turn.is_over()).is_some() {
             return None;
         }
         let open: Vec<_> = turns.take().filter(|turn| !turn.is_over()).collect();
@@ -181,7 +182,7 @@ impl DurabilityGate {
     }
 
     /// Notes that the next batch has to have the new messages of all sessions and queues.
-    pub fn want_messages(&self) {
+    pub fn request_message_save(&self) {
         // Use `swap`, not `store`: the thread that takes the flag has to see the writes of all its setters, not only of
         // the last.
         self.wants_messages.swap(true, Ordering::AcqRel);
@@ -190,12 +191,12 @@ impl DurabilityGate {
 
     /// Returns whether the batch that is being collected has to include the sessions' new messages, and clears that
     /// request.
-    pub fn take_wants_messages(&self) -> bool {
+    pub fn take_message_save_request(&self) -> bool {
         self.wants_messages.swap(false, Ordering::AcqRel)
     }
 
     /// Asks the saver task to save the pending changes now, because a client waits for that.
-    pub fn wake_writer(&self) {
+    pub fn request_save_now(&self) {
         if !self.wants_batch.swap(true, Ordering::AcqRel) {
             self.activity.note();
             self.wake.notify_one();
@@ -203,7 +204,7 @@ impl DurabilityGate {
     }
 
     /// Returns whether a batch was asked for since the last call.
-    pub fn take_wants_batch(&self) -> bool {
+    pub fn take_save_request(&self) -> bool {
         self.wants_batch.swap(false, Ordering::AcqRel)
     }
 
@@ -223,7 +224,7 @@ impl ClientState {
         let output = self.gated.get_or_insert_default();
         if !std::mem::replace(&mut output.is_listed, true) {
             gate.clients.lock().push(client.clone());
-            gate.wake_writer();
+            gate.request_save_now();
         }
     }
 
@@ -253,7 +254,7 @@ impl ClientState {
     /// Lets a PINGRESP overtake the output that is held back for a save, and returns whether that was possible. On a
     /// slow network, the save can outlast the client's Keep Alive.
     pub fn send_pingresp_ahead(&mut self) -> bool {
-        let may_overtake = !self.is_interrupted() && !self.is_connack_gated();
+        let may_overtake = !self.is_mid_packet_write() && !self.is_connack_gated();
         // Further answers to a client that does not read go to the session's outbox, which has a limit.
         let Some(gated) = self.gated.as_mut().filter(|it| may_overtake && it.open.is_empty()) else {
             return false;

@@ -39,7 +39,7 @@ impl Client {
     /// # Errors
     /// The session sleeps.
     #[inline(always)]
-    pub fn lock_without_waking(&self) -> Result<ClientGuard<'_>, PackedSessionGuard<'_>> {
+    pub fn lock_without_unpacking(&self) -> Result<ClientGuard<'_>, PackedSessionGuard<'_>> {
         let form = self.state.lock();
         if matches!(*form, PackableClientState::Awake(_)) {
             Ok(ClientGuard(form))
@@ -59,7 +59,7 @@ impl PackableClientState {
     }
 
     #[inline(never)]
-    fn sleep_if_idle(&mut self) {
+    fn pack_if_idle(&mut self) {
         *self = match std::mem::replace(self, PackableClientState::Changing) {
             PackableClientState::Awake(state) => PackedOfflineSession::try_from(state)
                 .map_or_else(PackableClientState::Awake, |it| PackableClientState::Asleep(Box::new(it))),
@@ -89,7 +89,7 @@ impl Drop for ClientGuard<'_> {
                     | ClientState { woken: Some(_), .. }
             )
         {
-            self.0.sleep_if_idle();
+            self.0.pack_if_idle();
         }
     }
 }

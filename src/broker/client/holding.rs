@@ -61,7 +61,7 @@ impl ClientState {
     }
 
     /// Returns the will with the rest of its delay, or with the whole delay while its client is connected.
-    pub(in crate::broker) fn portable_will(&self, now: Instant) -> Option<WillSnapshot> {
+    pub(in crate::broker) fn will_snapshot(&self, now: Instant) -> Option<WillSnapshot> {
         let will = self.record.will.as_ref()?;
         let left = self.will_due().map_or(will.delay, |due| due.saturating_duration_since(now));
         Some(WillSnapshot::of(will, left, now))
@@ -74,25 +74,25 @@ impl ClientState {
             client: client.id().to_owned(),
             claim: client.last_claim().0,
             record: SessionRecordSnapshot::of(&self.record).write(),
-            will: self.portable_will(now),
+            will: self.will_snapshot(now),
             ..SessionSnapshotHeader::default()
         }
     }
 
     /// Returns whether the client is connected, and the operator's limit leaves no room in its queue.
-    pub(crate) fn is_crowded(&self) -> bool {
+    pub(crate) fn is_connected_with_full_queue(&self) -> bool {
         self.attachment.is_some() && self.session.lacks_room_for(0)
     }
 
     /// Returns whether the client has learned that this session exists. It may have missed the CONNACK that began a new
     /// one.
-    pub(crate) fn awareness(&self) -> ClientSessionAwareness {
+    pub(crate) fn session_awareness(&self) -> ClientSessionAwareness {
         let record = &self.record;
-        let is_new = record.is_unconfirmed() && record.subscriptions.is_empty();
+        let is_new = record.is_new_session_unconfirmed() && record.subscriptions.is_empty();
         match &self.attachment {
             _ if !is_new => ClientSessionAwareness::Known,
             None => ClientSessionAwareness::Unknown,
-            Some(_) if self.has_heard() => ClientSessionAwareness::Known,
+            Some(_) if self.has_likely_received_connack() => ClientSessionAwareness::Known,
             Some(_) => ClientSessionAwareness::Recent,
         }
     }
@@ -100,13 +100,13 @@ impl ClientState {
     /// Marks the session as known to its client if the connection has lasted long enough for CONNACK to arrive. Call
     /// this before the connection ends.
     pub(crate) fn note_heard(&mut self) {
-        if self.attachment.is_some() && self.has_heard() {
+        if self.attachment.is_some() && self.has_likely_received_connack() {
             self.record.lineage.unconfirmed = false;
         }
     }
 
     /// Returns whether the current connection has lasted long enough for the client to have received its CONNACK.
-    fn has_heard(&self) -> bool {
+    fn has_likely_received_connack(&self) -> bool {
         let opened_ms = self.record.connection.as_ref().map(|connection| connection.since_ms);
         opened_ms.is_some_and(|opened_ms| {
             clock::cluster_ms().saturating_sub(opened_ms) >= CONNACK_ASSUMED_RECEIVED_MS
@@ -114,7 +114,7 @@ impl ClientState {
     }
 
     /// Returns the identifier that the session's version gives its newest message.
-    pub(crate) fn last_message(&mut self) -> Option<SessionMessageId> {
+    pub(crate) fn newest_message_dot(&mut self) -> Option<SessionMessageId> {
         self.record.lineage.advance(&mut self.session);
         let version = &self.record.lineage.ancestry.version;
         version.dot(version.last())
@@ -123,7 +123,7 @@ impl ClientState {
     /// Returns how recent the session is, for comparison with other instances of it. It ranks lowest if its client may
     /// not know of it.
     pub(crate) fn rank(&self) -> SessionRecencyRank {
-        match self.awareness() {
+        match self.session_awareness() {
             ClientSessionAwareness::Unknown => SessionRecencyRank::default(),
             _ => self.record.lineage.ancestry.version.rank,
         }
@@ -136,7 +136,9 @@ pub(crate) fn with_session_here<T>(client: &Client, work: impl FnOnce(&mut Clien
     let mut state = client.lock();
     let done = state.record.is_here().then(|| work(&mut state))?;
     // `work` may have changed which paged-out messages come next. Wake the connection, which has them loaded.
-    if let Some(attachment) = state.attachment.as_ref().filter(|_| state.session.backlog().has_runs()) {
+    if let Some(attachment) =
+        state.attachment.as_ref().filter(|_| state.session.backlog().has_messages_in_blocks())
+    {
         attachment.signal.waker.wake();
     }
     drop(state);

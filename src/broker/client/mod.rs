@@ -59,7 +59,7 @@ pub struct Client {
     /// interest of this node. Taken before any other lock.
     subscriptions: Mutex<()>,
     is_asleep: AtomicBool,
-    /// Whether the client is in the list of offline sessions with messages to page out. See [`PackedOfflineSessions::pop_unsealed`].
+    /// Whether the client is in the list of offline sessions with messages to page out. See [`PackedOfflineSessions::pop_next_to_page_out`].
     is_listed: AtomicBool,
     /// Whether an earlier instance of the session on this node may have still to be merged into it. Until then the
     /// session does not move to another node.
@@ -179,14 +179,14 @@ impl Client {
     }
 
     /// Returns whether the session is offline and packed into a [`Sleeper`]. Takes no lock.
-    pub fn is_asleep(&self) -> bool {
+    pub fn is_packed_offline(&self) -> bool {
         self.is_asleep.load(Ordering::Relaxed)
     }
 
     /// Returns the bytes of the client's backlog, and whether the client is connected. Does not unpack an offline
     /// session.
     pub fn queued_bytes(&self) -> (usize, bool) {
-        match self.lock_without_waking() {
+        match self.lock_without_unpacking() {
             Ok(state) => (state.session.backlog().bytes(), state.attachment.is_some()),
             Err(mut guard) => (guard.sleeper().backlog().map_or(0, |backlog| backlog.bytes()), false),
         }
@@ -194,13 +194,13 @@ impl Client {
 
     /// Returns the lock to hold while changing subscriptions, until the session's record, the trie and this node's
     /// routes agree.
-    pub fn change_subscriptions(&self) -> MutexGuard<'_, ()> {
+    pub fn lock_subscription_changes(&self) -> MutexGuard<'_, ()> {
         self.subscriptions.lock()
     }
 
     /// Allows reading from the connection again. Wakes its task if it waits for that.
     pub fn unthrottle(&self) {
-        if let Ok(mut state) = self.lock_without_waking() {
+        if let Ok(mut state) = self.lock_without_unpacking() {
             state.unthrottle();
         }
     }
@@ -277,7 +277,7 @@ mod tests;
 impl ClientState {
     /// Remembers that the client has to get the retained messages that these filters match, and wakes its connection to
     /// send them.
-    pub fn owe_retained(&mut self, filters: Vec<TopicFilter>) {
+    pub fn schedule_retained_delivery(&mut self, filters: Vec<TopicFilter>) {
         if filters.is_empty() {
             return;
         }
@@ -288,7 +288,7 @@ impl ClientState {
     }
 
     /// Wakes the connection, so that it starts a replay task for each history subscription that has none.
-    pub fn start_readers(&mut self) {
+    pub fn wake_for_history_replay(&mut self) {
         if !self.record.readings.is_empty() {
             self.wakes_readers = true;
             self.wake_connection();

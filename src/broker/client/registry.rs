@@ -36,7 +36,7 @@ struct ClientRegistryShard {
 impl ClientRegistryShard {
     /// Inserts a client, and returns the one that had its identifier.
     fn replace(&mut self, client: &Arc<Client>) -> Option<ClientById> {
-        self.set_awake(client, !client.is_asleep());
+        self.set_unpacked(client, !client.is_packed_offline());
         self.all.replace(ClientById(client.clone()))
     }
 
@@ -44,7 +44,7 @@ impl ClientRegistryShard {
         self.all.get(client.id()).is_some_and(|ClientById(current)| Arc::ptr_eq(current, client))
     }
 
-    fn set_awake(&mut self, client: &Arc<Client>, is_awake: bool) {
+    fn set_unpacked(&mut self, client: &Arc<Client>, is_awake: bool) {
         if is_awake {
             self.awake.replace(ClientById(client.clone()));
         } else if self.awake.remove(client.id()) && self.awake.capacity() > 64 + 8 * self.awake.len() {
@@ -110,11 +110,11 @@ impl ClientRegistry {
             return Ok(client.clone());
         }
         // Count the client before inserting it, so that two concurrent inserts cannot exceed the maximum.
-        if self.count_one() >= maximum {
+        if self.increment_client_count() >= maximum {
             self.len.fetch_sub(1, Ordering::Relaxed);
             return Err(SessionLimitReached);
         }
-        self.note_id(id);
+        self.note_if_mounted_id(id);
         let client = Arc::new(make());
         clients.replace(&client);
         Ok(client)
@@ -136,10 +136,10 @@ impl ClientRegistry {
         if clients.all.get(client.id()).is_some_and(|ClientById(former)| !may_go(former)) {
             return Err(IdInUse);
         }
-        self.note_id(client.id());
+        self.note_if_mounted_id(client.id());
         let former = clients.replace(&client);
         if former.is_none() {
-            self.count_one();
+            self.increment_client_count();
         }
         Ok(former.map(|ClientById(former)| former))
     }
@@ -150,7 +150,7 @@ impl ClientRegistry {
         split_mounted_client_id(id).is_some() || !self.had_separate_ids.load(Ordering::SeqCst)
     }
 
-    fn note_id(&self, id: &str) {
+    fn note_if_mounted_id(&self, id: &str) {
         if split_mounted_client_id(id).is_some() {
             self.had_separate_ids.store(true, Ordering::SeqCst);
         }
@@ -166,13 +166,13 @@ impl ClientRegistry {
         let mut clients = self.shard(client.id()).lock();
         if clients.has(client) {
             clients.all.remove(client.id());
-            clients.set_awake(client, false);
+            clients.set_unpacked(client, false);
             self.len.fetch_sub(1, Ordering::Relaxed);
         }
     }
 
     /// Counts a further client, and returns how many there were.
-    fn count_one(&self) -> usize {
+    fn increment_client_count(&self) -> usize {
         self.len.fetch_add(1, Ordering::Relaxed)
     }
 
@@ -198,10 +198,10 @@ impl ClientRegistry {
     }
 
     /// Updates the index of unpacked sessions after the client's session was packed or unpacked.
-    pub fn note_sleep(&self, client: &Arc<Client>) {
+    pub fn update_unpacked_index(&self, client: &Arc<Client>) {
         let mut clients = self.shard(client.id()).lock();
         if clients.has(client) {
-            clients.set_awake(client, !client.is_asleep());
+            clients.set_unpacked(client, !client.is_packed_offline());
         }
     }
 

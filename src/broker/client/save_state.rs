@@ -56,7 +56,7 @@ pub enum StoredSessionParts {
 #[derive(Default)]
 pub struct UnsavedDeliveries {
     /// The publishers' turns (bursts of deliveries) that wait for this client's acknowledgements, oldest first. Each
-    /// has the [count](crate::session::Session::delivery_counts) of ended deliveries at which it is complete.
+    /// has the [count](crate::session::Session::ended_and_target_deliveries) of ended deliveries at which it is complete.
     turns: VecDeque<(u32, Arc<UnsavedDeliveryBurst>)>,
     pub ids: ReservedPacketIds,
 }
@@ -79,10 +79,10 @@ impl SessionSaveState {
     }
 
     /// Like [`SessionSaveState::note`], and also makes the next batch save the new messages of all sessions.
-    pub fn note_with_messages(&mut self) {
+    pub fn note_change_and_save_messages(&mut self) {
         self.note();
         if !std::mem::replace(&mut self.needs_messages, true) && self.parts != StoredSessionParts::Will {
-            self.gate.want_messages();
+            self.gate.request_message_save();
         }
         // The queue may have been reordered, so counting acknowledgements no longer works. The publishers wait for the
         // save instead.
@@ -120,7 +120,7 @@ impl ClientState {
     /// change is saved. Returns the gate if other clients that learn of the change have to wait, too.
     pub fn note_unsaved(&mut self) -> Option<Arc<DurabilityGate>> {
         let saving = self.save_state.as_mut().filter(|saving| saving.parts == StoredSessionParts::All)?;
-        saving.note_with_messages();
+        saving.note_change_and_save_messages();
         if !saving.gate.is_on() {
             return None;
         }
@@ -131,17 +131,17 @@ impl ClientState {
 
     /// Like [`ClientState::note_unsaved`], for a change that at most this client learns of. Its output is already in
     /// the outbox, and waits only as far as [`ClientState::note_sent`] says.
-    pub fn note_answered(&mut self) {
-        self.note_stored_form();
+    pub fn note_unsaved_private_change(&mut self) {
+        self.note_unsaved_internal_change();
         self.note_sent();
     }
 
     /// Marks the session's queue for saving without holding back any output, for a change that no client learns of.
-    pub fn note_stored_form(&mut self) {
+    pub fn note_unsaved_internal_change(&mut self) {
         self.save_state
             .iter_mut()
             .filter(|saving| saving.parts == StoredSessionParts::All)
-            .for_each(|saving| saving.note_with_messages());
+            .for_each(|saving| saving.note_change_and_save_messages());
     }
 
     /// Marks the progress of deliveries for saving. QoS 1 messages in the outbox are sent at once if the saved session
@@ -156,13 +156,16 @@ impl ClientState {
         if self.session.outbox().is_empty() || !saving.gate.is_on() {
             return;
         }
-        let waits = if self.session.take_exactly_once() || saving.gate.waits_for_disk() {
+        let waits = if self.session.take_qos2_progress_flag() || saving.gate.waits_for_disk() {
             true
         } else if self.session.inflight() > 0 {
-            let supply =
-                saving.ahead.get_or_insert_default().ids.poll(self.session.next_id(), || saving.gate.safe());
+            let supply = saving
+                .ahead
+                .get_or_insert_default()
+                .ids
+                .poll(self.session.next_id(), || saving.gate.last_durable_batch());
             if supply == PacketIdSupply::Low {
-                saving.gate.wake_writer();
+                saving.gate.request_save_now();
             }
             supply == PacketIdSupply::Exhausted
         } else {
@@ -176,8 +179,8 @@ impl ClientState {
     /// Handles newly queued acknowledgements of the client's publishes: holds a PUBREC back until its packet identifier
     /// is saved.
     #[inline]
-    pub fn note_confirmed(&mut self) {
-        if self.save_state.is_some() && self.session.take_exactly_once() {
+    pub fn hold_pubrec_until_saved(&mut self) {
+        if self.save_state.is_some() && self.session.take_qos2_progress_flag() {
             self.note_unsaved();
         }
     }
@@ -187,7 +190,7 @@ impl ClientState {
     #[inline]
     pub fn await_acknowledgement(&mut self, turn: &Arc<UnsavedDeliveryBurst>) -> bool {
         let Some(saving) = &mut self.save_state else { return false };
-        let (ended, newest) = self.session.delivery_counts();
+        let (ended, newest) = self.session.ended_and_target_deliveries();
         if self.attachment.is_none()
             || saving.gate.waits_for_disk()
             || !self.session.may_save_without_new()
@@ -201,7 +204,7 @@ impl ClientState {
             Some((last, of)) if Arc::ptr_eq(of, turn) => *last = newest,
             _ => {
                 while turns.pop_front_if(|(_, oldest)| oldest.is_over()).is_some() {}
-                turn.open_one();
+                turn.expect_session_ack();
                 turns.push_back((newest, turn.clone()));
             }
         }
@@ -220,11 +223,11 @@ impl ClientState {
     /// Call this after the session has handled acknowledgements. Returns the publishers' turns (bursts of deliveries)
     /// that now wait for no subscriber.
     pub fn note_acknowledged(&mut self) -> AcknowledgedTurns {
-        let (mut done, (ended, _)) = (AcknowledgedTurns::new(), self.session.delivery_counts());
+        let (mut done, (ended, _)) = (AcknowledgedTurns::new(), self.session.ended_and_target_deliveries());
         if let Some(ahead) = self.save_state.as_mut().and_then(|saving| saving.ahead.as_mut()) {
             let has_ended = |last: u32| ended.wrapping_sub(last).cast_signed() >= 0;
             while let Some((_, turn)) = ahead.turns.pop_front_if(|(last, _)| has_ended(*last)) {
-                if turn.close_one() {
+                if turn.note_session_ack() {
                     done.push(turn);
                 }
             }
@@ -237,7 +240,7 @@ impl ClientState {
     pub fn note_opened(&mut self) {
         if let Some(saving) = &mut self.save_state {
             (saving.is_record_changed, saving.ahead) = (true, None);
-            saving.note_with_messages();
+            saving.note_change_and_save_messages();
             if saving.gate.waits_for_disk() || self.session.inflight() > 0 {
                 self.note_unsaved();
             }

@@ -76,7 +76,7 @@ impl PackedOfflineSession {
         frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
     ) -> Option<&Arc<DurabilityGate>> {
-        let (before, is_noted) = (self.counts(0), self.has_new());
+        let (before, is_noted) = (self.counts(0), self.has_unsaved_messages());
         if !self.queue.push(frames, delivery, self.sleepers.blocks()) {
             return None;
         }
@@ -90,7 +90,7 @@ impl PackedOfflineSession {
     /// Returns the session's number in the store and its unsaved messages, and treats these as saved. `series` is the
     /// number of this node's current replica. Returns `None` if the session has to be unpacked to be saved.
     pub fn save_new(&mut self, series: u64) -> Option<(u64, UnsavedOfflineMessages)> {
-        if !self.has_new() {
+        if !self.has_unsaved_messages() {
             return None;
         }
         let (mut head, record): (PackedSessionHead, _) =
@@ -118,7 +118,7 @@ impl PackedOfflineSession {
             }
             bytes => self.head = [&bytes, record].concat().into(),
         }
-        self.sleepers.note_asleep(&self.client, self.backlog());
+        self.sleepers.note_packed(&self.client, self.backlog());
         Some((head.number, UnsavedOfflineMessages { messages, progress }))
     }
 
@@ -133,21 +133,21 @@ impl PackedOfflineSession {
     }
 
     pub(super) fn wake(self) -> Box<ClientState> {
-        let (has_new, counts) = (self.has_new(), self.counts(0));
+        let (has_new, counts) = (self.has_unsaved_messages(), self.counts(0));
         let PackedOfflineSession { sleepers, client, identity, head, queue } = self;
         let (
             PackedSessionHead { version, mut progress, epoch, number, replicated, all_expect_merge },
             record,
         ): (_, PackedSessionRecord) = postcard::from_bytes(&head).expect("a packed head can be decoded");
         let (mut record, begins_notes) =
-            (record.unpack(identity, sleepers.zero()), sleepers.all_expect_merge());
+            (record.unpack(identity, sleepers.base_instant()), sleepers.all_expect_merge());
         record.lineage.ancestry.allocate().version = version;
         progress.has_notes |= begins_notes;
         let (mut session, messages) = Session::unpack(progress, queue);
         if begins_notes {
-            record.lineage.begin_notes(&mut session);
+            record.lineage.start_merge_log(&mut session);
         } else if all_expect_merge && !sleepers.expects_stale_session(&client) {
-            record.lineage.end_notes(&mut session, &record.subscriptions);
+            record.lineage.stop_merge_log(&mut session, &record.subscriptions);
         }
         let saving = sleepers.tie(client.clone(), number, messages, replicated);
         let counts = PackedSessionCounts { subscriptions: record.subscriptions.len(), ..counts };
@@ -164,7 +164,7 @@ impl PackedOfflineSession {
     }
 
     /// Returns whether the packed session has messages that are not saved yet.
-    fn has_new(&self) -> bool {
+    fn has_unsaved_messages(&self) -> bool {
         self.backlog().and_then(|backlog| backlog.loose().last()).is_some_and(|newest| newest.saved == 0)
     }
 
@@ -180,8 +180,8 @@ impl TryFrom<Box<ClientState>> for PackedOfflineSession {
 
     fn try_from(mut state: Box<ClientState>) -> Result<PackedOfflineSession, Box<ClientState>> {
         let woken = state.woken.take();
-        if !state.may_sleep() {
-            woken.inspect(|woken| woken.sleepers.note_awake(&woken.client, woken.counts));
+        if !state.may_pack_session() {
+            woken.inspect(|woken| woken.sleepers.note_unpacked(&woken.client, woken.counts));
             return Err(state);
         }
         let ClientState { session, mut record, epoch, save_state, .. } = *state;
@@ -189,7 +189,7 @@ impl TryFrom<Box<ClientState>> for PackedOfflineSession {
             *save_state.expect("it is stored");
         let subscriptions = record.subscriptions.len();
         let version = std::mem::take(&mut record.lineage.ancestry.allocate().version);
-        let (record, identity) = record.pack(sleepers.zero());
+        let (record, identity) = record.pack(sleepers.base_instant());
         let (progress, queue) = session.pack(messages, sleepers.blocks());
         let head = PackedSessionHead {
             version,
@@ -205,13 +205,13 @@ impl TryFrom<Box<ClientState>> for PackedOfflineSession {
         sleeper
             .sleepers
             .recount(woken.map(|it| it.counts).unwrap_or_default(), sleeper.counts(subscriptions));
-        sleeper.sleepers.note_asleep(&sleeper.client, sleeper.backlog());
+        sleeper.sleepers.note_packed(&sleeper.client, sleeper.backlog());
         Ok(sleeper)
     }
 }
 
 impl ClientState {
-    fn may_sleep(&self) -> bool {
+    fn may_pack_session(&self) -> bool {
         let ClientState {
             session,
             record,

@@ -99,7 +99,7 @@ impl PackedOfflineSessions {
 
     /// Takes the offline session that has waited longest for its messages to be paged out. It may have been unpacked
     /// since.
-    pub fn pop_unsealed(&self) -> Option<Arc<Client>> {
+    pub fn pop_next_to_page_out(&self) -> Option<Arc<Client>> {
         let client = std::iter::from_fn(|| self.unsealed.lock().pop_front()).find_map(|it| it.upgrade())?;
         client.is_listed.store(false, Relaxed);
         Some(client)
@@ -116,9 +116,9 @@ impl PackedOfflineSessions {
         self.expires_ms.fetch_min(backlog.expires_ms(), Relaxed);
     }
 
-    pub(super) fn note_asleep(&self, client: &Weak<Client>, backlog: Option<&PackedBacklog<QueuedMessage>>) {
+    pub(super) fn note_packed(&self, client: &Weak<Client>, backlog: Option<&PackedBacklog<QueuedMessage>>) {
         let Some(sleeper) = client.upgrade() else { return };
-        self.set_asleep(&sleeper, true);
+        self.set_packed(&sleeper, true);
         backlog.inspect(|backlog| self.note_expiry(backlog));
         if backlog.is_some_and(|backlog| backlog.loose_bytes() > 0) && !sleeper.is_listed.swap(true, Relaxed)
         {
@@ -133,16 +133,16 @@ impl PackedOfflineSessions {
         }
     }
 
-    pub(super) fn note_awake(&self, client: &Weak<Client>, counts: PackedSessionCounts) {
+    pub(super) fn note_unpacked(&self, client: &Weak<Client>, counts: PackedSessionCounts) {
         self.recount(counts, PackedSessionCounts::default());
-        client.upgrade().inspect(|client| self.set_asleep(client, false));
+        client.upgrade().inspect(|client| self.set_packed(client, false));
     }
 
-    fn set_asleep(&self, client: &Arc<Client>, is_asleep: bool) {
+    fn set_packed(&self, client: &Arc<Client>, is_asleep: bool) {
         if client.is_asleep.swap(is_asleep, Relaxed) != is_asleep {
             let state = if is_asleep { "asleep" } else { "woken" };
             tracing::trace!(target: "rumormq::custody", machine = "session", state);
-            self.registry.upgrade().inspect(|registry| registry.note_sleep(client));
+            self.registry.upgrade().inspect(|registry| registry.update_unpacked_index(client));
         }
     }
 
@@ -154,26 +154,26 @@ impl PackedOfflineSessions {
         }
     }
 
-    /// Marks a packed offline session to be saved with its new messages, like [`SessionSaveState::note_with_messages`].
+    /// Marks a packed offline session to be saved with its new messages, like [`SessionSaveState::note_change_and_save_messages`].
     pub(super) fn note_unsaved(&self, client: &Arc<Client>) {
         self.changed.upgrade().inspect(|changed| changed.lock().push(client.clone()));
         self.gate.activity.note();
-        self.gate.want_messages();
+        self.gate.request_message_save();
     }
 
     /// Returns whether all sessions have to record changes for a merge, because an older instance of any of them may
     /// turn up.
     pub(super) fn all_expect_merge(&self) -> bool {
-        self.asks(|cluster| cluster.handovers.expects_any_stale_session())
+        self.cluster_satisfies(|cluster| cluster.handovers.expects_stale_for_all_clients())
     }
 
     pub(super) fn expects_stale_session(&self, client: &Weak<Client>) -> bool {
-        client
-            .upgrade()
-            .is_some_and(|it| self.asks(|cluster| cluster.handovers.expects_stale_session(it.id())))
+        client.upgrade().is_some_and(|it| {
+            self.cluster_satisfies(|cluster| cluster.handovers.expects_stale_session(it.id()))
+        })
     }
 
-    fn asks(&self, question: impl FnOnce(&Arc<Cluster>) -> bool) -> bool {
+    fn cluster_satisfies(&self, question: impl FnOnce(&Arc<Cluster>) -> bool) -> bool {
         self.cluster.get().and_then(Weak::upgrade).is_some_and(|cluster| question(&cluster))
     }
 
@@ -185,7 +185,7 @@ impl PackedOfflineSessions {
         &self.blocks
     }
 
-    pub(super) fn zero(&self) -> Instant {
+    pub(super) fn base_instant(&self) -> Instant {
         self.zero
     }
 

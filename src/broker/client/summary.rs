@@ -64,7 +64,7 @@ impl Client {
             subscriptions: record.subscriptions.len(),
             inflight: state.session.inflight(),
             queued: state.session.queued(),
-            unacknowledged: state.session.unacknowledged(),
+            unacknowledged: state.session.owed_ack_count(),
             has_will: record.will.is_some(),
         })
     }
@@ -86,7 +86,7 @@ impl Client {
         address: impl Fn(SocketAddr) -> bool,
         filter: impl Fn(&TopicFilter) -> bool,
     ) -> bool {
-        match self.lock_without_waking() {
+        match self.lock_without_unpacking() {
             Ok(state) => {
                 state.record.identity.username().is_some_and(user)
                     || state.record.connection.as_ref().and_then(|it| it.peer).is_some_and(address)
@@ -111,7 +111,7 @@ impl Client {
         let outbox_bytes = state.session.outbox().len();
         let oldest = state.session.oldest().and_then(|message| Some((message.taken_at?, message)));
         let waiting = oldest.map(|(taken_at, _)| now.saturating_duration_since(taken_at)).unwrap_or_default();
-        let blocked = state.blocked_for(now).filter(|_| outbox_bytes > 0).unwrap_or_default();
+        let blocked = state.write_blocked_for(now).filter(|_| outbox_bytes > 0).unwrap_or_default();
         Some(ClientBacklogLag {
             waiting: waiting.min(state.record.connected_for()).max(blocked),
             topic: oldest.map(|(_, message)| message.topic().to_owned()),

@@ -27,12 +27,12 @@ impl Client {
             let connected = state.attachment.is_some();
             state.describe(TraceEvent::of(Happening::Found, self.id()).with("connected", connected))
         });
-        self.tap(&mut state, trace);
+        self.attach_trace(&mut state, trace);
     }
 
     /// Attaches an operator's trace to this client, without adding an event.
-    pub(crate) fn tap(&self, state: &mut ClientState, trace: &Arc<Trace>) {
-        let tap = OutgoingPacketTraceTap::midway(
+    pub(crate) fn attach_trace(&self, state: &mut ClientState, trace: &Arc<Trace>) {
+        let tap = OutgoingPacketTraceTap::for_open_connection(
             self.id(),
             state.session.outbound_aliases(),
             state.session.outbox().len(),
@@ -44,12 +44,12 @@ impl Client {
     /// Adds an event to the client's traces, if there are any.
     pub fn tell(&self, make: impl Fn(usize) -> TraceEvent) {
         if self.is_traced() {
-            self.tell_traced(make);
+            self.emit_trace_event(make);
         }
     }
 
     #[cold]
-    fn tell_traced(&self, make: impl Fn(usize) -> TraceEvent) {
+    fn emit_trace_event(&self, make: impl Fn(usize) -> TraceEvent) {
         let mut state = self.lock();
         if state.tap.as_mut().is_none_or(|tap| tap.is_over()) {
             state.tap = None;

@@ -68,12 +68,12 @@ pub struct OpenDeliveryBurst {
 
 impl UnsavedDeliveryBurst {
     /// Notes that a further session has to acknowledge.
-    pub fn open_one(&self) {
+    pub fn expect_session_ack(&self) {
         self.open.fetch_add(1, Ordering::Relaxed);
     }
 
     /// Notes that a session has acknowledged. Returns whether it was the last, so that the caller has to confirm.
-    pub fn close_one(&self) -> bool {
+    pub fn note_session_ack(&self) -> bool {
         let before = self.open.fetch_sub(1, Ordering::AcqRel);
         assert!(before > 0, "a turn is acknowledged too often");
         before == 1
@@ -153,13 +153,13 @@ impl OpenDeliveryBurst {
 
 impl Drop for OpenDeliveryBurst {
     fn drop(&mut self) {
-        if !self.needs_batch && self.shared.close_one() {
+        if !self.needs_batch && self.shared.note_session_ack() {
             return self.shared.confirm(clock::now());
         }
-        self.gate.add_turn(self.shared.clone(), self.deliveries, self.has_jobs, self.since);
+        self.gate.add_unsaved_burst(self.shared.clone(), self.deliveries, self.has_jobs, self.since);
         if self.needs_batch {
-            self.gate.want_messages();
-            self.gate.wake_writer();
+            self.gate.request_message_save();
+            self.gate.request_save_now();
         }
     }
 }
@@ -171,7 +171,7 @@ impl WaitingPublisher for Client {
         for receipt in receipts {
             state.session.confirm(AckSlot(receipt.slot));
         }
-        state.note_confirmed();
+        state.hold_pubrec_until_saved();
         drop(state);
         self.flush_uncounted(now);
         self.unthrottle();

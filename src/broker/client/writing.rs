@@ -60,7 +60,7 @@ impl Client {
     /// output came from a source other than this one: then more may follow, and one system call writes all of it.
     pub fn flush(&self, now: Instant, timed: bool, source: OutputSourceConnection) -> Option<WriteStats> {
         let mut state = self.lock();
-        let postponed = state.postpones(source);
+        let postponed = state.try_postpone_output(source);
         if !postponed {
             flush(&mut state, now);
         }
@@ -72,7 +72,7 @@ impl Client {
 
     /// Like [`Client::flush`], for callers that cannot update the metrics. The next writer counts the output.
     pub fn flush_uncounted(&self, now: Instant) {
-        if let Ok(mut state) = self.lock_without_waking() {
+        if let Ok(mut state) = self.lock_without_unpacking() {
             flush(&mut state, now);
         }
     }
@@ -98,7 +98,7 @@ impl Client {
 }
 
 impl ClientState {
-    fn leave_to_connection(&mut self) {
+    fn defer_write_to_connection(&mut self) {
         self.blocked = true;
         if let Some(attachment) = &self.attachment {
             attachment.signal.waker.wake();
@@ -118,29 +118,29 @@ impl ClientState {
 
     /// Makes the connection's own task the only one that writes. Returns `false` and changes nothing while another task
     /// writes.
-    pub fn reserve_for_connection(&mut self) -> bool {
+    pub fn reserve_writes_for_connection(&mut self) -> bool {
         self.blocked |= !self.flushing;
         !self.flushing
     }
 
     /// Returns whether only the beginning of a packet may have been written. Then the next byte on the connection must
     /// be from that packet.
-    pub fn is_interrupted(&self) -> bool {
+    pub fn is_mid_packet_write(&self) -> bool {
         self.within_frame || self.flushing
     }
 
     /// Ends the current connection because the client has opened another one [MQTT-3.1.4-3].
     pub fn take_over(&mut self) {
-        self.part(|between_frames| BrokerCloseReason::TakenOver { between_frames });
+        self.detach_and_close(|between_frames| BrokerCloseReason::TakenOver { between_frames });
     }
 
     /// Ends the current connection because an operator asked for it.
     pub fn kick(&mut self) {
-        self.part(|between_frames| BrokerCloseReason::Kicked { between_frames });
+        self.detach_and_close(|between_frames| BrokerCloseReason::Kicked { between_frames });
     }
 
     /// Detaches the connection from the session and tells it to end.
-    fn part(&mut self, why: CloseReasonFn) {
+    fn detach_and_close(&mut self, why: CloseReasonFn) {
         let Some(AttachedConnection { signal, .. }) = self.attachment.take() else { return };
         if !self.flushing {
             return signal.close(why(!self.within_frame && !self.is_connack_gated()));
@@ -154,33 +154,33 @@ impl ClientState {
     }
 
     /// Closes a connection that was taken over, after the last write to it.
-    fn release_former(&mut self, epoch: u64, between_frames: bool) {
+    fn close_replaced_connection(&mut self, epoch: u64, between_frames: bool) {
         if let Some(former) = self.former.take_if(|former| former.epoch == epoch) {
             former.signal.close((former.why)(between_frames));
         }
     }
 
     /// Returns for how long the socket has not accepted output, if that is measured.
-    pub(in crate::broker) fn blocked_for(&self, now: Instant) -> Option<Duration> {
+    pub(in crate::broker) fn write_blocked_for(&self, now: Instant) -> Option<Duration> {
         self.blocked.then(|| self.read_at.age(now)).flatten()
     }
 
     /// Makes the caller responsible for flushing the outbox. Returns `false` if another task already is. If that task
     /// has postponed its flush and the outbox has grown large, the caller takes over.
     pub fn touch(&mut self) -> bool {
-        let takes_over = self.postponed && self.session.fills_outbox();
+        let takes_over = self.postponed && self.session.outbox_needs_flush();
         self.postponed &= !takes_over;
         !std::mem::replace(&mut self.touched, true) || takes_over
     }
 
     /// Returns whether to postpone output that came from `source`. This happens only once for each output, and never to
     /// answers to the client itself.
-    fn postpones(&mut self, source: OutputSourceConnection) -> bool {
+    fn try_postpone_output(&mut self, source: OutputSourceConnection) -> bool {
         let answers =
             || self.attachment.as_ref().is_some_and(|own| OutputSourceConnection::of(&own.signal) == source);
         if source == OutputSourceConnection::NONE
             || self.postponed
-            || self.session.fills_outbox()
+            || self.session.outbox_needs_flush()
             || answers()
         {
             return false;
@@ -202,10 +202,10 @@ fn flush(state: &mut ClientGuard<'_>, now: Instant) {
     if let Some(direct) = attachment.direct.clone() {
         write_with(state, &mut |slices| direct.try_write_vectored(slices), now);
         if state.blocked {
-            state.leave_to_connection();
+            state.defer_write_to_connection();
         }
     } else {
-        state.leave_to_connection();
+        state.defer_write_to_connection();
     }
 }
 
@@ -223,7 +223,7 @@ fn write_with(
         if rounds == OUTBOX_WRITE_ROUNDS_MAX {
             // Other tasks append as fast as this one writes. Leave the rest to the connection's own task.
             state.flushing = false;
-            state.leave_to_connection();
+            state.defer_write_to_connection();
             return;
         }
         rounds += 1;
@@ -235,7 +235,7 @@ fn write_with(
         let result = state.unlocked(|| write_out(&mut taken, write));
         state.written += (length - taken.len()) as u64;
         if state.epoch != epoch {
-            state.release_former(epoch, taken.is_empty());
+            state.close_replaced_connection(epoch, taken.is_empty());
             taken.recycle();
             return;
         }
@@ -244,14 +244,14 @@ fn write_with(
         match result {
             Ok(()) if done => {
                 taken.recycle();
-                if state.session.handle_drained(now) {
+                if state.session.handle_outbox_written(now) {
                     state.note_sent();
                 }
                 state.unthrottle();
             }
             Ok(()) => {
                 if let Some(tap) = &mut state.tap {
-                    tap.handle_put_back(taken.len());
+                    tap.handle_unwritten_bytes(taken.len());
                 }
                 state.output().put_back(taken);
                 state.flushing = false;

@@ -58,10 +58,10 @@ impl ClientConnector {
         };
         let (stage, question) = match authentication {
             InitialAuthResult::Proved(proof) => {
-                match self.before_open(connect, &proof.identity, &request.attachment)? {
+                match self.session_open_prerequisites(connect, &proof.identity, &request.attachment)? {
                     None => {
                         let connected = self.open(connect, proof, request.attachment, batch)?;
-                        return Ok(ConnectProgress::Open(connected.with_frame(request.frame)));
+                        return Ok(ConnectProgress::Open(connected.with_bridge_bit_from(request.frame)));
                     }
                     Some(wait) => (ConnectStage::Opening(proof, wait), None),
                 }

@@ -52,7 +52,7 @@ impl ClientConnector {
         } else if self.end_connection(client, state, ending, batch) {
             self.shares.reassign_after_close(client, batch);
         }
-        self.permissions.count_connection(client.id());
+        self.permissions.update_user_connection_count(client.id());
         self.system.announce_disconnected(client.id(), &identity, connection, cause, batch);
     }
 
@@ -87,7 +87,7 @@ impl ClientConnector {
             self.endings.end_session(client, state, batch);
             return false;
         }
-        state.record.identity.leave_connection(client.own_id());
+        state.record.identity.note_connection_ended(client.own_id());
         let now: Instant = batch.now;
         self.sessions.set_expiry_timer(client, &mut state, now);
         let delay = state.record.will.as_ref().map(|will| will.delay.min(state.record.expiry));

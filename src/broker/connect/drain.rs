@@ -74,13 +74,13 @@ impl ClientAdmission {
         }
         match &self.context.limits().capabilities.server_reference {
             Some(reference) => Some(reference.to_string()),
-            None => self.address_elsewhere(client).filter(|_| plain),
+            None => self.redirect_address(client).filter(|_| plain),
         }
     }
 
     /// Returns the address for plain TCP of the node that takes this client. If the client is not known yet, it is the
     /// address of any of the nodes.
-    fn address_elsewhere(&self, client: Option<&str>) -> Option<String> {
+    fn redirect_address(&self, client: Option<&str>) -> Option<String> {
         let drain_targets = self.drain.drain_targets.read().clone();
         let random;
         let client = match client {
@@ -94,8 +94,8 @@ impl ClientAdmission {
     }
 
     /// Returns whether the client is connected or offline, or its session has moved or ended.
-    pub fn whereabouts(&self, client: &Client) -> ClientDrainState {
-        let Ok(state) = client.lock_without_waking() else { return ClientDrainState::Offline };
+    pub fn client_drain_state(&self, client: &Client) -> ClientDrainState {
+        let Ok(state) = client.lock_without_unpacking() else { return ClientDrainState::Offline };
         match (state.record.ended, state.record.shipped, &state.attachment) {
             (true, true, _) => ClientDrainState::Moved,
             (true, false, _) => ClientDrainState::Over,

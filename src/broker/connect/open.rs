@@ -51,7 +51,7 @@ pub struct AcceptedConnection {
 
 impl AcceptedConnection {
     /// Reads the bridge bit from the raw CONNECT, because the decoded packet does not have it.
-    pub(super) fn with_frame(self, frame: &[u8]) -> AcceptedConnection {
+    pub(super) fn with_bridge_bit_from(self, frame: &[u8]) -> AcceptedConnection {
         AcceptedConnection { is_bridge: self.is_bridge || codec::has_bridge_bit(frame), ..self }
     }
 }
@@ -95,7 +95,7 @@ impl ClientConnector {
         let identity = self.permissions.scoped(&identity, id, connect, &attachment)?;
         let whole_id = self.permissions.whole_id(&identity, id)?;
         let _claim = self.permissions.claim_connection(connect, &whole_id, &identity, attachment.peer)?;
-        self.subscriptions.adopt_rules(&whole_id, &identity, batch);
+        self.subscriptions.apply_access_rules_on_reconnect(&whole_id, &identity, batch);
         if assigned.is_some() {
             self.check_will(connect, id, &identity, &attachment)?;
         }
@@ -105,7 +105,7 @@ impl ClientConnector {
             .map(admit)
             .transpose()
             .map_err(|it| self.permissions.deny(it, connect, attachment.peer))?;
-        let granted = edge.as_ref().map(|edge| self.greeting(edge)).unwrap_or_default();
+        let granted = edge.as_ref().map(|edge| self.edge_connack_properties(edge)).unwrap_or_default();
         let has_urgent_lane = edge.as_ref().is_some_and(|edge| {
             connect
                 .properties
@@ -119,7 +119,7 @@ impl ClientConnector {
         let capabilities = &limits.capabilities;
         let response = capabilities.response_information(connect, id, &identity);
         // A client inside this node needs no Keep Alive, because its connection cannot break unnoticed.
-        let told = connect.version == ProtocolVersion::V500 && !identity.is_node();
+        let told = connect.version == ProtocolVersion::V500 && !identity.is_internal_client();
         let keep_alive_secs = capabilities.keep_alive_secs(connect.keep_alive_secs, told);
         // An unreachable node may have served the client more recently than this node, and have used further packet
         // identifiers.
@@ -159,7 +159,7 @@ impl ClientConnector {
                         BacklogRemovalReason::Loss(LossReason::OtherUser),
                         BacklogReceiver::Client(client.id()),
                     );
-                    self.context.blocks.note_exit(exit, receiver, || state.session.owed());
+                    self.context.blocks.note_messages_removed(exit, receiver, || state.session.owed());
                 }
                 self.endings.note_session_end(&client, &state, NoLongerOwedReason::SessionEnded);
                 self.endings.end_session(&client, state, batch); // [MQTT-3.1.2-4]
@@ -173,13 +173,13 @@ impl ClientConnector {
                     ..PropertySet::EMPTY
                 };
                 capabilities.announce(keep_alive_secs, connect, &mut set);
-                let is_present = state.epoch > 0 && !state.record.is_unconfirmed();
+                let is_present = state.epoch > 0 && !state.record.is_new_session_unconfirmed();
                 if is_present && may_have_moved {
-                    state.session.avoid_ids();
+                    state.session.skip_possibly_used_packet_ids();
                 }
                 let answer = self.connack(connect, &limits, set, is_present);
                 let mut negotiated = negotiate(connect, &limits.session);
-                if identity.is_node() {
+                if identity.is_internal_client() {
                     // Lift the Receive Maximum for this node's own bridges. A remote broker may send its whole backlog
                     // before any PUBREL, so a bridge cannot wait for those.
                     negotiated.announced_receive_maximum =
@@ -204,10 +204,10 @@ impl ClientConnector {
                     negotiated,
                     attachment,
                 };
-                let is_node = opening.identity.is_node();
+                let is_node = opening.identity.is_internal_client();
                 let epoch = self.attach(&client, state, opening, batch);
                 if self.permissions.generation() != rules {
-                    self.subscriptions.apply_rules_to(&client, false, batch);
+                    self.subscriptions.enforce_access_rules_on(&client, false, batch);
                 }
                 if !is_node {
                     self.permissions.note_connected(client.id(), batch.now);
@@ -269,7 +269,7 @@ impl ClientConnector {
         }
         state.take_over();
         let mounted = self.will(connect, &identity);
-        state.session.mount(identity.mountpoint());
+        state.session.set_mountpoint(identity.mountpoint());
         let was_transient = state.record.expiry.is_zero();
         state.record.handle_connect(identity, mounted, self.session_expiry(connect));
         self.sessions.set_token_timer(client, &mut state);
@@ -293,7 +293,7 @@ impl ClientConnector {
         }
         self.context.trace_opened(client, &mut state, is_present);
         self.context.metrics.packets_out.connack.inc();
-        self.delivery.note_queue(client, &state.session, batch.now);
+        self.delivery.note_retained_in_queue(client, &state.session, batch.now);
         state.session.resume(batch.now);
         self.storage.track_for_saving(client, &mut state);
         state.note_opened();
@@ -306,10 +306,10 @@ impl ClientConnector {
         cluster
             .filter(|_| begins_to_last)
             .inspect(|cluster| cluster.sets.make_routes_persistent(&persistent, batch.now));
-        let will = will.filter(|_| !self.context.is_will_void(client.id(), former_claim));
+        let will = will.filter(|_| !self.context.has_reconnected_elsewhere(client.id(), former_claim));
         if is_subscribed {
             let shared = self.shares.note_presence(client, batch.now);
-            self.shares.give_held(&shared, batch);
+            self.shares.reassign_from_offline_members(&shared, batch);
         }
         if let Some(cluster) = cluster {
             // The session is visible here before it is claimed. So a node that claims it later finds it.
@@ -331,7 +331,7 @@ impl ClientConnector {
                 .into_iter()
                 .for_each(|connection| connection.number = claimed.stamp.0);
             if expects_stale_session {
-                record.lineage.begin_notes(session);
+                record.lineage.start_merge_log(session);
             }
             if !record.expiry.is_zero() || !is_new || expects_stale_session {
                 record.lineage.note_connected(claimed.stamp.0);
@@ -376,7 +376,7 @@ impl ClientConnector {
     }
 
     /// Returns the user properties of the CONNACK for an edge node.
-    fn greeting(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
+    fn edge_connack_properties(&self, edge: &EdgeRights) -> Vec<(&'static str, String)> {
         let mut properties =
             vec![(EDGE_GRANT_PROPERTY, serde_json::to_string(&edge.topics).expect("texts are JSON"))];
         properties.push((EDGE_SPARKPLUG_BIRTHS_PROPERTY, String::new()));

@@ -139,7 +139,7 @@ impl ClientConnector {
     /// Returns what has to be awaited before the session of an authenticated client is opened: its former connection
     /// must handle the data that it has received, and the session must be on this node. Reasons to refuse the client
     /// are checked first, so that no session moves for nothing.
-    pub(super) fn before_open(
+    pub(super) fn session_open_prerequisites(
         &self,
         connect: &Connect<'_>,
         identity: &Identity,
@@ -154,7 +154,7 @@ impl ClientConnector {
         if id.is_empty() {
             // The client will be assigned a new identifier, so there is no former connection or session to wait for.
             return Ok(after_will_authorization(
-                self.permissions.ask_about_will(connect, identity, attachment),
+                self.permissions.request_will_authorization(connect, identity, attachment),
                 None,
             ));
         }
@@ -163,9 +163,9 @@ impl ClientConnector {
         if whole_id != id {
             self.permissions.check_bans(connect, &whole_id, &identity, *peer)?;
         }
-        self.permissions.check_connections(connect, &whole_id, &identity, *peer)?;
+        self.permissions.check_user_connection_limit(connect, &whole_id, &identity, *peer)?;
         self.check_will(connect, id, &identity, attachment)?;
-        let will = self.permissions.ask_about_will(connect, &identity, attachment);
+        let will = self.permissions.request_will_authorization(connect, &identity, attachment);
         let (cluster, wanted) = (self.context.cluster().cloned(), self.wanted(connect));
         let permit = cluster.as_ref().and_then(|cluster| cluster.handovers.move_permit(&whole_id));
         let ask = move |id: &str| cluster?.handovers.ask_for_session(id, wanted, clock::now());
@@ -255,7 +255,11 @@ impl ClientConnector {
                     };
                     let attachment =
                         pending.attachment.as_ref().ok_or(ConnectRefused(ReasonCode::UnspecifiedError))?;
-                    match self.before_open(&*pending.connect()?, &proof.identity, attachment)? {
+                    match self.session_open_prerequisites(
+                        &*pending.connect()?,
+                        &proof.identity,
+                        attachment,
+                    )? {
                         Some(wait) => pending.stage = ConnectStage::Opening(proof, wait),
                         None => {
                             pending.stage = ConnectStage::Known(proof);
@@ -272,7 +276,7 @@ impl ClientConnector {
         };
         let attachment = pending.attachment.take().ok_or(ConnectRefused(ReasonCode::UnspecifiedError))?;
         let connected = self.open(&*pending.connect()?, proof, attachment, batch)?;
-        Poll::Ready(Ok(connected.with_frame(&pending.frame)))
+        Poll::Ready(Ok(connected.with_bridge_bit_from(&pending.frame)))
     }
 }
 

@@ -89,12 +89,12 @@ impl FlushAndMetricsBatch {
         FlushAndMetricsBatch {
             reader: Some(PublishRoutingGuard::begin()),
             timed,
-            ..FlushAndMetricsBatch::between_turns(now)
+            ..FlushAndMetricsBatch::new_inactive(now)
         }
     }
 
     /// Creates an inactive batch for a task to reuse. The task calls `begin_turn` each time that it resumes work.
-    pub fn between_turns(now: Instant) -> FlushAndMetricsBatch {
+    pub fn new_inactive(now: Instant) -> FlushAndMetricsBatch {
         FlushAndMetricsBatch {
             now,
             reader: None,
@@ -133,7 +133,7 @@ impl FlushAndMetricsBatch {
     }
 
     /// Takes over clients that an earlier turn has not flushed. Their messages cannot be timed any more.
-    pub fn take_on(&mut self, touched: Vec<Arc<Client>>) {
+    pub fn adopt_unflushed_clients(&mut self, touched: Vec<Arc<Client>>) {
         self.timed &= touched.is_empty();
         self.touched = touched;
     }
@@ -163,7 +163,7 @@ impl FlushAndMetricsBatch {
         is_new: bool,
     ) {
         let Some(SessionSaveState { gate, .. }) = state.save_state_for(is_shared) else { return };
-        if let Some(turn) = self.wait_at(gate) {
+        if let Some(turn) = self.awaited_burst_or_hold_output(gate) {
             let may_wait = is_new
                 && qos == QoS::AtLeastOnce
                 && matches!(delivered, SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued);
@@ -171,10 +171,10 @@ impl FlushAndMetricsBatch {
                 turn.deliveries += 1;
             } else {
                 turn.needs_batch = true;
-                state.save_state.iter_mut().for_each(|saving| saving.note_with_messages());
+                state.save_state.iter_mut().for_each(|saving| saving.note_change_and_save_messages());
             }
         } else {
-            state.save_state.iter_mut().for_each(|saving| saving.note_with_messages());
+            state.save_state.iter_mut().for_each(|saving| saving.note_change_and_save_messages());
         }
         match (delivered, qos) {
             (SessionDeliveryOutcome::Sent, QoS::ExactlyOnce) => drop(state.note_unsaved()),
@@ -198,7 +198,7 @@ impl FlushAndMetricsBatch {
     /// Notes that a message was queued for a compacted offline session. A waiting publisher is answered only after a
     /// save.
     pub fn note_queued(&mut self, gate: &Arc<DurabilityGate>) {
-        if let Some(turn) = self.wait_at(gate) {
+        if let Some(turn) = self.awaited_burst_or_hold_output(gate) {
             turn.needs_batch = true;
         }
     }
@@ -210,7 +210,7 @@ impl FlushAndMetricsBatch {
         gate: &Arc<DurabilityGate>,
         may_be_done_soon: bool,
     ) -> Option<&Arc<UnsavedDeliveryBurst>> {
-        let turn = self.wait_at(gate)?;
+        let turn = self.awaited_burst_or_hold_output(gate)?;
         (turn.has_jobs, turn.deliveries) = (true, turn.deliveries + JOB_WEIGHT_IN_DELIVERIES);
         turn.needs_batch |= !may_be_done_soon || gate.waits_for_disk();
         (!turn.needs_batch).then_some(&turn.shared)
@@ -219,7 +219,7 @@ impl FlushAndMetricsBatch {
     /// Returns the record of the deliveries that the publisher or origin waits for. If neither waits, returns `None`,
     /// and has `gate` hold back client output until the changes are saved.
     #[inline(always)]
-    fn wait_at(&mut self, gate: &Arc<DurabilityGate>) -> Option<&mut OpenDeliveryBurst> {
+    fn awaited_burst_or_hold_output(&mut self, gate: &Arc<DurabilityGate>) -> Option<&mut OpenDeliveryBurst> {
         let waiter = self.waiter.filter(|kind| match kind {
             WaitingSenderKind::Publisher => gate.is_on(),
             WaitingSenderKind::Origin => gate.disk_works(),
@@ -234,7 +234,7 @@ impl FlushAndMetricsBatch {
     /// Returns the pending deliveries to persistent sessions, if no publisher or origin is registered to wait for them
     /// yet.
     #[inline]
-    pub fn turn_without_waiter(&mut self) -> Option<&mut OpenDeliveryBurst> {
+    pub fn burst_without_waiter(&mut self) -> Option<&mut OpenDeliveryBurst> {
         self.turn.as_mut().filter(|turn| !turn.has_waiter())
     }
 
@@ -256,12 +256,12 @@ impl FlushAndMetricsBatch {
 
     /// Notes that the client has new output, which this task will flush.
     pub fn touch(&mut self, client: &Arc<Client>) {
-        self.touch_locked(client, &mut client.lock());
+        self.mark_for_flush_locked(client, &mut client.lock());
     }
 
     /// Like [`FlushAndMetricsBatch::touch`], for callers that have the client's locked `state`.
     #[inline(always)]
-    pub fn touch_locked(&mut self, client: &Arc<Client>, state: &mut ClientState) {
+    pub fn mark_for_flush_locked(&mut self, client: &Arc<Client>, state: &mut ClientState) {
         self.withhold(client, state);
         let expired = state.session.take_expired();
         if expired > 0 {
@@ -274,7 +274,7 @@ impl FlushAndMetricsBatch {
     }
 
     /// Notes that messages wait for a client although it is connected. Only some of many such clients are noted.
-    pub fn note_crowded(&mut self, client: &Arc<Client>) {
+    pub fn note_backlogged_client(&mut self, client: &Arc<Client>) {
         const MAX: usize = 64;
         if self.crowd.len() < MAX && !self.crowd.iter().any(|other| Arc::ptr_eq(other, client)) {
             self.crowd.push(client.clone());
@@ -324,7 +324,7 @@ impl FlushAndMetricsBatch {
     }
 
     /// Allows the turn to postpone output that is caused by this connection.
-    pub fn set_source(&mut self, source: OutputSourceConnection) {
+    pub fn allow_postponing_from(&mut self, source: OutputSourceConnection) {
         self.source = source;
     }
 

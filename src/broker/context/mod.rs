@@ -162,7 +162,7 @@ impl BrokerContext {
             Some(_) => cluster.streams.are_held(),
             // Origins drop the messages that they kept for the replicated node once that node's incarnation has ended.
             None => fresh.since.is_some_and(|since| {
-                now < since + RESTORED_ROUTES_VALID_FOR && !cluster.sets.has_any_ended(since)
+                now < since + RESTORED_ROUTES_VALID_FOR && !cluster.sets.has_member_ended_since(since)
             }),
         }
     }
@@ -178,7 +178,7 @@ impl BrokerContext {
     }
 
     /// Returns whether a client has been connected to another node since this claim on its session.
-    pub(crate) fn is_will_void(&self, id: &str, claim: Stamp) -> bool {
+    pub(crate) fn has_reconnected_elsewhere(&self, id: &str, claim: Stamp) -> bool {
         self.cluster.get().is_some_and(|cluster| cluster.sets.is_will_cancelled(id, claim))
     }
 }

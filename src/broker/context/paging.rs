@@ -37,7 +37,7 @@ impl BrokerContext {
         let Some(cluster) = self.cluster.get() else { return };
         let (entries, lost) = loaded.entries(InstantWallConverter::read());
         if cluster.shared.with_backlogs(|it| it.handle_loaded(share, &loaded.run, entries)) {
-            self.blocks.note_exit(
+            self.blocks.note_messages_removed(
                 BacklogRemovalReason::Loss(LossReason::Damage),
                 BacklogReceiver::Group(share),
                 || lost,
@@ -60,7 +60,7 @@ impl BrokerContext {
         if let Some(cluster) =
             self.cluster.get().filter(|it| it.shared.has_backlogs() && state.attachment.is_some())
         {
-            state.session.newest_share().inspect(|share| cluster.shared.note_room(share));
+            state.session.newest_message_group().inspect(|share| cluster.shared.note_room(share));
         }
         if let Some(run) = state.session.poll_load(blocks) {
             self.loads.requests.lock().push((Arc::downgrade(client), run));
@@ -77,7 +77,7 @@ impl BrokerContext {
         let may_seal = state.epoch > 0;
         if may_seal {
             state.session.seal(window, &self.blocks, state.is_stored(), InstantWallConverter::read());
-            state.note_stored_form();
+            state.note_unsaved_internal_change();
         }
         may_seal
     }

@@ -32,8 +32,8 @@ pub(crate) struct TracedPublish {
 impl BrokerContext {
     /// Reports a CONNECT.
     pub fn trace_connect(&self, connect: &Connect<'_>, peer: Option<SocketAddr>) {
-        if self.tracer.is_on_clients() {
-            self.tell_of_client(connect.client_id, |payload_max| {
+        if self.tracer.is_tracing_clients() {
+            self.emit_client_trace_event(connect.client_id, |payload_max| {
                 let connect = Packet::Connect(Box::new(connect.clone()));
                 packet(Happening::Received, connect_client_id(&connect), &connect, payload_max)
                     .with_some("address", peer)
@@ -43,23 +43,23 @@ impl BrokerContext {
 
     /// Reports an AUTH packet that belongs to a CONNECT without an answer yet.
     pub(crate) fn trace_auth(&self, event: Happening, id: &str, auth: &Packet<'_>) {
-        if self.tracer.is_on_clients() {
-            self.tell_of_client(id, |payload_max| packet(event, id, auth, payload_max));
+        if self.tracer.is_tracing_clients() {
+            self.emit_client_trace_event(id, |payload_max| packet(event, id, auth, payload_max));
         }
     }
 
     /// Reports why a client is refused, or is denied a permission.
     pub(crate) fn trace_denied(&self, id: &str, why: impl ToString) {
-        if self.tracer.is_on_clients() {
+        if self.tracer.is_tracing_clients() {
             let why = why.to_string();
-            self.tell_of_client(id, |_| TraceEvent::of(Happening::Denied, id).with("why", &why));
+            self.emit_client_trace_event(id, |_| TraceEvent::of(Happening::Denied, id).with("why", &why));
         }
     }
 
     /// Reports that a CONNECT is refused.
     pub fn trace_refused(&self, id: &str, reason: ReasonCode, peer: Option<SocketAddr>) {
-        if self.tracer.is_on_clients() {
-            self.tell_of_client(id, |_| {
+        if self.tracer.is_tracing_clients() {
+            self.emit_client_trace_event(id, |_| {
                 TraceEvent::of(Happening::Refused, id).because(reason).with_some("address", peer)
             });
         }
@@ -72,7 +72,7 @@ impl BrokerContext {
             TraceEvent { topic: Some(truncate_event_text(topic)), ..told }.with("why", why())
         };
         client.tell(|_| made());
-        if self.tracer.is_on_topics()
+        if self.tracer.is_tracing_topics()
             && let Ok(topic) = Topic::new(topic)
         {
             let at_ms = clock::cluster_ms();
@@ -85,7 +85,7 @@ impl BrokerContext {
     pub(crate) fn trace_opened(&self, client: &Client, state: &mut ClientState, resumed: bool) {
         state.tap = None;
         client.traced.store(false, Ordering::Relaxed);
-        if !self.tracer.is_on_clients() {
+        if !self.tracer.is_tracing_clients() {
             return;
         }
         let traces = self.tracer.of_client(client.id());
@@ -102,8 +102,8 @@ impl BrokerContext {
     }
 
     /// Reports that a session has arrived from another node.
-    pub(crate) fn trace_arrived(&self, client: &Client) {
-        if !self.tracer.is_on_clients() {
+    pub(crate) fn trace_session_arrived(&self, client: &Client) {
+        if !self.tracer.is_tracing_clients() {
             return;
         }
         let traces = self.tracer.of_client(client.id());
@@ -113,13 +113,13 @@ impl BrokerContext {
         let at_ms = clock::cluster_ms();
         for trace in &traces {
             trace.push(at_ms, |_| told.clone());
-            client.tap(&mut state, trace);
+            client.attach_trace(&mut state, trace);
         }
     }
 
     /// Counts and traces a publish before it is routed. `from` is its client, if it has one.
     #[cold]
-    pub(crate) fn watch_published(
+    pub(crate) fn count_and_trace_publish(
         &self,
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,
@@ -130,7 +130,7 @@ impl BrokerContext {
         }
         let client = from.map(Client::id).filter(|id| !id.is_empty());
         let told = |payload_max| message(Happening::Published, client, application, payload_max);
-        self.tracer.is_on_topics().then(|| self.begin_traced(application.topic, told, batch))
+        self.tracer.is_tracing_topics().then(|| self.begin_traced(application.topic, told, batch))
     }
 
     /// Reports a publish from another node before it is routed on this one.
@@ -203,7 +203,7 @@ impl BrokerContext {
         }
     }
 
-    fn tell_of_client(&self, id: &str, make: impl Fn(usize) -> TraceEvent) {
+    fn emit_client_trace_event(&self, id: &str, make: impl Fn(usize) -> TraceEvent) {
         let at_ms = clock::cluster_ms();
         self.tracer.of_client(id).iter().for_each(|trace| trace.push(at_ms, &make));
     }

@@ -46,28 +46,30 @@ impl Default for RetainedResendState {
 
 impl Deliverer {
     /// Returns how many retained messages were sent or queued to correct a subscriber's outdated value.
-    pub fn corrections_sent(&self) -> u64 {
+    pub fn retained_resend_count(&self) -> u64 {
         self.corrections.sent.load(Ordering::Relaxed)
     }
 
     /// Remembers that a client with No Local has published this retained message, so that it is not sent back later.
     #[cold]
     pub(crate) fn note_withheld(&self, client: &Client, topic: Topic<'_>, stamp: Stamp, now: Instant) {
-        let (topic, client) =
-            (GroupMemberSelector::key_of(topic.as_str()), GroupMemberSelector::key_of(client.id()));
+        let (topic, client) = (
+            GroupMemberSelector::affinity_key_of(topic.as_str()),
+            GroupMemberSelector::affinity_key_of(client.id()),
+        );
         self.corrections.withheld.lock().insert(topic, (stamp, client), now, now);
     }
 
     /// Exempts a session that has just arrived from corrections for earlier changes of retained messages. The session
     /// has got those publishes on its former node.
-    pub(crate) fn skip_corrections(&self, state: &mut ClientState) {
-        let through = self.retained.lapses().last_change();
-        state.record.subscriptions.values_mut().for_each(|it| it.skip_changes(through));
+    pub(crate) fn skip_earlier_retained_resends(&self, state: &mut ClientState) {
+        let through = self.retained.missed_updates().last_change();
+        state.record.subscriptions.values_mut().for_each(|it| it.skip_corrections_through(through));
     }
 
     /// Sends a session the current retained messages of those `topics` that it subscribes to. These topics have changed
     /// while the session did not exist.
-    pub(crate) fn correct_missed(&self, client: &Arc<Client>, topics: &BTreeSet<String>) {
+    pub(crate) fn send_missed_retained(&self, client: &Arc<Client>, topics: &BTreeSet<String>) {
         let filters = if topics.is_empty() { return } else { client.lock().record.unshared_filters() };
         let (mut batch, mut missed) =
             (FlushAndMetricsBatch::new(crate::machine::clock::now()), BTreeSet::new());
@@ -83,13 +85,13 @@ impl Deliverer {
                 subscribed: 0..MatchOptions::UNCORRECTED,
                 is_only_copy: false,
             };
-            self.correct(client, QoS::AtLeastOnce, &Arc::new(correction), &mut batch);
+            self.schedule_retained_resend(client, QoS::AtLeastOnce, &Arc::new(correction), &mut batch);
         }
         batch.finish(&self.context.metrics);
     }
 
     /// Sends a client a topic's current retained message, now or later. `granted` is its subscriptions' highest QoS.
-    pub(super) fn correct(
+    pub(super) fn schedule_retained_resend(
         &self,
         client: &Arc<Client>,
         granted: QoS,
@@ -102,7 +104,7 @@ impl Deliverer {
             return;
         }
         let is_kept = granted.min(correction.qos.unwrap_or(QoS::AtLeastOnce)) > QoS::AtMostOnce;
-        if client.is_asleep() && !is_kept {
+        if client.is_packed_offline() && !is_kept {
             return;
         }
         let mut state = client.lock();
@@ -111,7 +113,7 @@ impl Deliverer {
         }
         if is_kept && state.record.expiry > Duration::ZERO && !state.session.has_queue_limit() {
             // Queue the correction now, because a persistent session's queue is saved and moves with it.
-            self.send_correction(client, state, correction, batch);
+            self.resend_one_retained(client, state, correction, batch);
         } else if is_kept || state.attachment.is_some() {
             state
                 .record
@@ -126,7 +128,7 @@ impl Deliverer {
 
     /// Sends some of the corrections (current retained messages) that wait for a client. Returns `false` if its
     /// connection has to write first.
-    pub(super) fn send_corrections(
+    pub(super) fn resend_pending_retained(
         &self,
         client: &Arc<Client>,
         epoch: u64,
@@ -138,17 +140,17 @@ impl Deliverer {
                 break;
             }
             // Do not fill the outbox with corrections: live QoS 0 messages need room there, too.
-            if !state.session.is_idle() || state.session.fills_outbox() {
+            if !state.session.is_idle() || state.session.outbox_needs_flush() {
                 return false;
             }
             if let Some((_, correction)) = state.record.owed_retained.corrections.allocate().pop_first() {
-                self.send_correction(client, state, &correction, batch);
+                self.resend_one_retained(client, state, &correction, batch);
             }
         }
         true
     }
 
-    fn send_correction(
+    fn resend_one_retained(
         &self,
         client: &Arc<Client>,
         state: ClientGuard<'_>,
@@ -162,12 +164,16 @@ impl Deliverer {
         // A session on its way here has no claim yet. Its former node may still deliver the publish.
         let is_arriving = state.attachment.is_none() && client.last_claim() == Stamp::default();
         let is_elsewhere = record.expiry > Duration::ZERO
-            && !record.identity.is_node()
+            && !record.identity.is_internal_client()
             && (is_arriving || state.connected(client) > stamp || state.session.positions().is_some());
         let is_own = || {
-            let withheld =
-                self.corrections.withheld.lock().peek(&GroupMemberSelector::key_of(topic.as_str())).copied();
-            is_elsewhere || withheld == Some((stamp, GroupMemberSelector::key_of(client.id())))
+            let withheld = self
+                .corrections
+                .withheld
+                .lock()
+                .peek(&GroupMemberSelector::affinity_key_of(topic.as_str()))
+                .copied();
+            is_elsewhere || withheld == Some((stamp, GroupMemberSelector::affinity_key_of(client.id())))
         };
         let matching =
             record.subscriptions.iter().filter(|(it, _)| it.share.is_none() && it.filter.matches(topic));

@@ -68,7 +68,7 @@ impl MissedRetainedResender {
         let steps = self.steps.lock();
         !steps.fences.is_empty()
             || !steps.fenced.is_empty()
-            || self.delivery.retained.lapses().has_overdue(now)
+            || self.delivery.retained.missed_updates().has_overdue(now)
     }
 
     /// Examines a limited number of changed retained messages, and sends them to subscribers that missed the publish.
@@ -88,12 +88,18 @@ impl MissedRetainedResender {
         while work < RETAINED_RESEND_WORK_PER_TICK {
             let next = steps.fenced.pop_front().map(|(id, change)| (id, Some(change))).or_else(|| {
                 let again = || steps.waiting.pop_front_if(|(due, _)| *due <= now).map(|(_, id)| id);
-                Some((self.delivery.retained.poll_lapse(now).or_else(again)?, None))
+                Some((self.delivery.retained.poll_missed_update(now).or_else(again)?, None))
             });
             let Some((id, fenced)) = next else { break };
-            let lapse = self.delivery.retained.lapses().get(&id).cloned();
+            let lapse = self.delivery.retained.missed_updates().get(&id).cloned();
             if let Some(lapse) = lapse {
-                work += 1 + self.judge(cluster, steps, (id, &lapse), fenced == Some(lapse.change), batch);
+                work += 1 + self.resend_or_await_publish(
+                    cluster,
+                    steps,
+                    (id, &lapse),
+                    fenced == Some(lapse.change),
+                    batch,
+                );
             }
         }
         let unfenced =
@@ -101,13 +107,13 @@ impl MissedRetainedResender {
         for (origin, lapses) in unfenced {
             steps.fences.insert(origin.clone(), (cluster.fences.await_publishes_of(origin), lapses));
         }
-        self.correct_late(cluster, batch);
+        self.resend_after_late_publishes(cluster, batch);
     }
 
     /// Decides about a retained message that changed without its publish: waits for the publish, or sends the message
     /// to the subscribers. `is_fenced` says that all publishes of its origin have arrived. Returns the number of
     /// subscribers.
-    fn judge(
+    fn resend_or_await_publish(
         &self,
         cluster: &Cluster,
         steps: &mut MissedRetainedStages,
@@ -119,7 +125,8 @@ impl MissedRetainedResender {
         let locals = topic.map(|topic| self.router.matches(topic, None).locals).unwrap_or_default();
         let Some(topic) = topic.filter(|_| !locals.is_empty()) else {
             steps.waiting.extend(
-                (!retained.end_lapse(&id, lapse.change)).then_some((now + RETAINED_CHANGE_RECHECK_AFTER, id)),
+                (!retained.clear_missed_update(&id, lapse.change))
+                    .then_some((now + RETAINED_CHANGE_RECHECK_AFTER, id)),
             );
             return 0;
         };
@@ -140,8 +147,8 @@ impl MissedRetainedResender {
             && qos > Some(QoS::AtMostOnce)
             && writer.is_some_and(|it| cluster.sets.is_member(it));
         if may_come
-            || lapse.is_ahead() && now < lapse.changed + RETAINED_REPLICATION_LAG_MAX
-            || !retained.end_lapse(&id, lapse.change)
+            || lapse.is_delivered_newer_than_stored() && now < lapse.changed + RETAINED_REPLICATION_LAG_MAX
+            || !retained.clear_missed_update(&id, lapse.change)
         {
             steps.waiting.push_back((now + RETAINED_CHANGE_RECHECK_AFTER, id));
             return locals.len();
@@ -161,14 +168,14 @@ impl MissedRetainedResender {
             });
             cluster.context.activity.note();
             for local in locals.iter().filter(|_| !correction.subscribed.is_empty()) {
-                self.delivery.correct(&local.subscriber.0, local.qos, &correction, batch);
+                self.delivery.schedule_retained_resend(&local.subscriber.0, local.qos, &correction, batch);
             }
         }
         locals.len()
     }
 
     /// Sends the current retained messages to sessions that have got older ones out of order, once they have caught up.
-    fn correct_late(&self, cluster: &Cluster, batch: &mut FlushAndMetricsBatch) {
+    fn resend_after_late_publishes(&self, cluster: &Cluster, batch: &mut FlushAndMetricsBatch) {
         let (all, now, mut work) = (&self.delivery.corrections.last, batch.now, 0);
         let clients = all.due(|noted| noted + RETAINED_FORWARD_TIMEOUT <= now);
         if clients.is_empty() || !cluster.sets.has_converged() {
@@ -183,7 +190,8 @@ impl MissedRetainedResender {
                     // Forget the queued publishes of an offline client. They are recorded again when it connects.
                     notes.topics.retain(|_, it| it.arrival != PublishArrival::Queued);
                 }
-                notes.awaits_runs &= state.attachment.is_some() && state.session.backlog().has_runs();
+                notes.awaits_runs &=
+                    state.attachment.is_some() && state.session.backlog().has_messages_in_blocks();
                 if notes.awaits_runs || behind.iter().any(|origin| live.contains(origin)) {
                     continue;
                 }
@@ -200,9 +208,9 @@ impl MissedRetainedResender {
             let mut after = Bound::Unbounded;
             while let Some((key, last)) = next(after) {
                 after = Bound::Excluded(key.clone());
-                let correction = self.correction_after(cluster, &key, last, now);
+                let correction = self.correction_if_outdated(cluster, &key, last, now);
                 // The topic's retained message has changed, and its publish may still arrive. Check again later.
-                if self.delivery.retained.lapses().of(&key).is_some() {
+                if self.delivery.retained.missed_updates().of(&key).is_some() {
                     continue;
                 }
                 let take = |topics: &mut BTreeMap<Arc<[u8]>, LastRetainedPublish>| {
@@ -211,7 +219,12 @@ impl MissedRetainedResender {
                 let is_last = all.lock().get_mut(client.id()).is_some_and(|it| take(&mut it.topics));
                 if let Some(correction) = correction.filter(|_| is_last) {
                     cluster.context.activity.note();
-                    self.delivery.correct(&client, QoS::AtLeastOnce, &Arc::new(correction), batch);
+                    self.delivery.schedule_retained_resend(
+                        &client,
+                        QoS::AtLeastOnce,
+                        &Arc::new(correction),
+                        batch,
+                    );
                 }
                 work += 1;
                 if work == RETAINED_RESEND_WORK_PER_TICK {
@@ -223,7 +236,7 @@ impl MissedRetainedResender {
 
     /// Returns a correction if the topic's retained message differs from `last`, the last publish that a session has
     /// got, and the session is owed the current value.
-    fn correction_after(
+    fn correction_if_outdated(
         &self,
         cluster: &Cluster,
         key: &Arc<[u8]>,

@@ -78,7 +78,7 @@ impl LastRetainedPublishes {
             .is_some_and(|it| it.arrival == PublishArrival::Late)
     }
 
-    fn with_notes(
+    fn update_session_entry(
         &self,
         client: &Arc<Client>,
         now: Instant,
@@ -137,11 +137,11 @@ impl SessionLastRetainedPublishes {
 
 impl Deliverer {
     /// Records the retained publishes in a connecting client's queue, to compare them with the retained messages later.
-    pub(crate) fn note_queue(&self, client: &Arc<Client>, session: &Session, now: Instant) {
+    pub(crate) fn note_retained_in_queue(&self, client: &Arc<Client>, session: &Session, now: Instant) {
         let messages = || session.sent().chain(session.backlog().loose());
-        let has_runs = session.backlog().has_runs();
+        let has_runs = session.backlog().has_messages_in_blocks();
         if self.context.cluster().is_some() && (has_runs || messages().any(is_retained)) {
-            self.corrections.last.with_notes(client, now, |notes| {
+            self.corrections.last.update_session_entry(client, now, |notes| {
                 notes.awaits_runs = has_runs;
                 notes.note_queued(session, messages());
             });
@@ -150,7 +150,7 @@ impl Deliverer {
 
     /// Records the retained publishes in a part of the backlog that was just loaded. With `is_doubtful`, that part may
     /// have been merged from another state of the session.
-    pub(super) fn note_run(
+    pub(super) fn note_retained_in_loaded_run(
         &self,
         client: &Arc<Client>,
         session: &Session,
@@ -160,7 +160,7 @@ impl Deliverer {
     ) {
         let last = &self.corrections.last;
         if is_doubtful && last.lock().get(client.id()).is_none_or(|it| !it.awaits_runs) {
-            self.note_queue(client, session, now);
+            self.note_retained_in_queue(client, session, now);
         }
         if let Some(notes) = last.lock().get_mut(client.id()).filter(|it| it.awaits_runs) {
             notes.note_queued(session, messages.iter());
@@ -191,7 +191,7 @@ impl Deliverer {
             _ => return,
         };
         if arrival != PublishArrival::Live {
-            last.with_notes(client, now, |notes| notes.note(session, publish, 0, arrival));
+            last.update_session_entry(client, now, |notes| notes.note(session, publish, 0, arrival));
         } else if let Some(notes) = last.lock().get_mut(client.id())
             && (notes.awaits_runs || notes.topics.contains_key(publish.0.as_bytes()))
         {

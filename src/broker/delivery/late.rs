@@ -23,7 +23,7 @@ impl Deliverer {
     /// Delivers a message that another node had for the client whose lock is `state`, if the client is still
     /// subscribed. Returns whether the session has accepted it. If the message was not queued for the client on that
     /// node, the subscriptions decide whether it is marked as retained.
-    pub(crate) fn deliver_moved(
+    pub(crate) fn deliver_from_other_node(
         &self,
         client: &Arc<Client>,
         state: ClientGuard<'_>,
@@ -38,7 +38,11 @@ impl Deliverer {
         let share = queued.token.as_ref().map(|token| &**token.share());
         let matching = state.record.subscriptions.iter().filter(|(filter, _)| match share {
             Some(share) => *filter == share,
-            None if source == MessageSource::StaleSession && state.record.reads(filter, topic) => true,
+            None if source == MessageSource::StaleSession
+                && state.record.replays_history_topic(filter, topic) =>
+            {
+                true
+            }
             None => filter.share.is_none() && filter.filter.matches(topic),
         });
         let may_read = || self.permissions.check_read(&state.record, client.own_id(), topic).is_ok();
@@ -83,25 +87,31 @@ impl Deliverer {
             let is_wanted = |topic: Topic<'_>| {
                 // The urgent session of a bridge or an edge keeps a message even if its topic is no longer urgent.
                 let is_subscribed = priority_lane_of_client(client.id()) == Some(EdgePriorityLane::Urgent)
-                    || record
-                        .subscriptions
-                        .keys()
-                        .any(|it| it.share.is_none() && it.filter.matches(topic) || record.reads(it, topic));
+                    || record.subscriptions.keys().any(|it| {
+                        it.share.is_none() && it.filter.matches(topic)
+                            || record.replays_history_topic(it, topic)
+                    });
                 is_subscribed && self.permissions.check_read(record, client.own_id(), topic).is_ok()
                     || automatic.iter().any(|automatic| automatic.filter.matches(topic))
             };
             let unwanted: Vec<_> =
                 messages.extract_if(.., |it| !Topic::new(it.message.topic()).is_ok_and(is_wanted)).collect();
             let names = || unwanted.iter().map(|queued| queued.message.publish).collect();
-            blocks.note_exit(removal_reason_when_denied(client), receiver, names);
+            blocks.note_messages_removed(removal_reason_when_denied(client), receiver, names);
         }
-        self.note_run(client, &state.session, &messages, loaded.run.is_doubtful(), clocks.now);
+        self.note_retained_in_loaded_run(
+            client,
+            &state.session,
+            &messages,
+            loaded.run.is_doubtful(),
+            clocks.now,
+        );
         if state.session.handle_loaded(&loaded.run, messages, clocks.now) {
-            blocks.note_exit(BacklogRemovalReason::Loss(LossReason::Damage), receiver, || lost);
+            blocks.note_messages_removed(BacklogRemovalReason::Loss(LossReason::Damage), receiver, || lost);
             state.note_sent();
         }
         self.context.page_backlog(client, &mut state);
-        batch.touch_locked(client, &mut state);
+        batch.mark_for_flush_locked(client, &mut state);
         drop(state);
         batch.finish(&self.context.metrics);
     }
@@ -127,7 +137,7 @@ pub(super) fn keep_skipped_at_origin(
     let matching = || record.unshared_filters().into_iter().filter(|filter| filter.matches(topic)).collect();
     if let Some(claim) = session.with_positions(|it| it.note_passed(own, publish, topic, matching)).flatten()
     {
-        cluster.streams.floors().pin(
+        cluster.streams.lock_retention_pins().pin(
             id,
             StreamRetentionPin { claim, origin: publish.origin, position: own.sequence.saturating_sub(1) },
         );

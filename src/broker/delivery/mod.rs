@@ -121,18 +121,18 @@ impl Deliverer {
         }
         let mut frames = PublishFrames::new(application, batch.now);
         if let Some(publish) = publish {
-            frames.set_publish(publish);
+            frames.set_publish_id(publish);
         }
         for local in &matches.locals {
             let client = &local.subscriber.0;
             if !local.identifiers.is_empty() && is_for_urgent_session(client, &local.identifiers) {
                 continue;
             }
-            match client.lock_without_waking() {
+            match client.lock_without_unpacking() {
                 Ok(state) => {
                     _ = self.deliver_copy(client, state, local, DeliveryCause::Live, &mut frames, batch)
                 }
-                Err(sleeper) => self.deliver_to_sleeper(sleeper, local, &mut frames, batch),
+                Err(sleeper) => self.deliver_to_packed_session(sleeper, local, &mut frames, batch),
             }
         }
         frames.take_message()
@@ -152,11 +152,11 @@ impl Deliverer {
     ) -> Result<SessionDeliveryOutcome, DeliverySkipReason> {
         let (granted, retain_as_published, identifiers, restricted) = subscription.options();
         if restricted {
-            guard = self.check_read(client, guard, frames.application().topic)?;
+            guard = self.check_read_access(client, guard, frames.application().topic)?;
         }
         let (state, application) = (&mut *guard, frames.application());
         if identifiers.len() > 1 {
-            self.choose_overlap(client, state);
+            self.apply_overlap_setting(client, state);
         }
         let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]
         let (is_retained, retain) = (application.retain, application.retain && retain_as_published);
@@ -224,12 +224,12 @@ impl Deliverer {
             log_client_message_loss(client.id(), reason);
         }
         if let SessionDeliveryOutcome::Dropped(reason) = delivered
-            && self.rules.listen_to(RuleEvent::DeliveryDropped)
+            && self.rules.has_rule_for_event(RuleEvent::DeliveryDropped)
         {
             self.rules.run_drop_rules(client, frames.application(), reason);
         }
         if crowded {
-            batch.note_crowded(client);
+            batch.note_backlogged_client(client);
         }
         batch.count_delivered(delivered, qos);
         if touch {
@@ -240,7 +240,7 @@ impl Deliverer {
 
     /// Applies the access rules to one message, and reports a denial. Returns the client's locked state if they allow it.
     #[inline(always)]
-    fn check_read<'a>(
+    fn check_read_access<'a>(
         &self,
         client: &Client,
         state: ClientGuard<'a>,
@@ -256,7 +256,7 @@ impl Deliverer {
 
     /// Sets whether a session sends one PUBLISH for each overlapping subscription, as its listener is configured.
     #[cold]
-    fn choose_overlap(&self, client: &Client, state: &mut ClientState) {
+    fn apply_overlap_setting(&self, client: &Client, state: &mut ClientState) {
         let limits = self.context.limits_on(state.record.identity.scope().map(|it| &*it.listener));
         state.session.sends_each = limits.capabilities.overlapping_subscriptions
             == OverlappingSubscriptions::Each
@@ -266,7 +266,7 @@ impl Deliverer {
     /// Like [`deliver_copy`], for a live publish to a sleeper: an offline session that is packed to save memory. The
     /// session is unpacked only if the message cannot simply be appended or dropped.
     #[inline(never)]
-    fn deliver_to_sleeper(
+    fn deliver_to_packed_session(
         &self,
         mut guard: PackedSessionGuard<'_>,
         local: &MatchedLocalSubscriber<Subscriber>,
@@ -277,7 +277,7 @@ impl Deliverer {
         let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
         let delivery = DeliveryOptions { qos, retain, identifiers: &local.identifiers, token: None };
         match (local.restricted || local.identifiers.len() > 1, qos) {
-            (false, QoS::AtMostOnce) if !self.rules.listen_to(RuleEvent::DeliveryDropped) => {
+            (false, QoS::AtMostOnce) if !self.rules.has_rule_for_event(RuleEvent::DeliveryDropped) => {
                 batch.count_delivered(SessionDeliveryOutcome::Dropped(DropReason::Offline), qos);
             }
             (false, QoS::AtLeastOnce | QoS::ExactlyOnce)
@@ -308,7 +308,7 @@ fn note_unsent(
     batch: &mut FlushAndMetricsBatch,
 ) {
     let note_exit = |exit| {
-        context.blocks.note_exit(exit, BacklogReceiver::Client(client.id()), || {
+        context.blocks.note_messages_removed(exit, BacklogReceiver::Client(client.id()), || {
             CountedPublishIds::one(frames.publish())
         })
     };

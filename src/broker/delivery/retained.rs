@@ -38,19 +38,19 @@ impl Deliverer {
             if let Some(subscription) =
                 next.as_ref().and_then(|it| state.record.subscriptions.get_mut(&it.clone().into()))
             {
-                subscription.skip_changes(self.retained.lapses().last_change());
+                subscription.skip_corrections_through(self.retained.missed_updates().last_change());
             }
             drop(state);
             let mut current = match (current, next) {
                 (Some(current), _) => current,
                 (None, Some(filter)) => Box::new((filter, self.retained.search())),
-                (None, None) if self.send_corrections(client, epoch, batch) => break,
+                (None, None) if self.resend_pending_retained(client, epoch, batch) => break,
                 (None, None) => return,
             };
             let (filter, search) = &mut *current;
             let last = filter.has_wildcards();
             self.retained.search_on(filter, search);
-            self.send_found(client, epoch, filter, search, batch);
+            self.send_found_retained(client, epoch, filter, search, batch);
             if !put_back_retained_search(client, epoch, current) || last {
                 break;
             }
@@ -69,7 +69,7 @@ impl Deliverer {
     }
 
     /// Sends the messages that a search has found.
-    fn send_found(
+    fn send_found_retained(
         &self,
         client: &Arc<Client>,
         epoch: u64,
@@ -155,7 +155,7 @@ fn put_back_retained_search(
         match here {
             true => state.record.owed_retained.current = Some(current),
             false => {
-                state.owe_retained(vec![current.0]);
+                state.schedule_retained_delivery(vec![current.0]);
             }
         }
     }

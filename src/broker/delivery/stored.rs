@@ -48,7 +48,7 @@ pub(crate) struct QueueOrHistorySubscription<'a> {
     pub answered: &'a Arc<Notify>,
 }
 
-/// Whether a client may get a job or a history's record. The result of [`Deliverer::check_stored`].
+/// Whether a client may get a job or a history's record. The result of [`Deliverer::check_job_or_record_access`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum JobOrRecordAccess {
     Allowed,
@@ -66,14 +66,14 @@ impl Deliverer {
     /// Checks whether a client may get a job or a history's record with this topic. `known` caches results from call to
     /// call. The client must not be locked.
     #[inline]
-    pub(crate) fn check_stored(
+    pub(crate) fn check_job_or_record_access(
         &self,
         client: &Client,
         source: QueueOrHistorySubscription<'_>,
         known: &mut Option<CachedReadAccess>,
         topic: Topic<'_>,
     ) -> JobOrRecordAccess {
-        let rights = self.present_rights(client, source, known);
+        let rights = self.cached_read_access(client, source, known);
         let Some(own_topic) = topic.as_str().strip_prefix(&*rights.mountpoint) else {
             return JobOrRecordAccess::Denied;
         };
@@ -98,7 +98,7 @@ impl Deliverer {
 
     /// Like [`Deliverer::deliver_copy`], for a job or a record. The client sees `prefix` in front of the topic, and the access rules do not.
     #[inline]
-    pub(crate) fn deliver_stored(
+    pub(crate) fn deliver_job_or_record(
         &self,
         client: &Arc<Client>,
         state: ClientGuard<'_>,
@@ -111,7 +111,7 @@ impl Deliverer {
         if prefix.is_empty() {
             return self.deliver_copy(client, state, &options, occasion, frames, batch);
         }
-        let state = if options.restricted { self.check_read(client, state, topic)? } else { state };
+        let state = if options.restricted { self.check_read_access(client, state, topic)? } else { state };
         let mountpoint = state.record.identity.mountpoint();
         let text =
             [mountpoint, prefix, topic.as_str().strip_prefix(mountpoint).ok_or(DeliverySkipReason::Denied)?]
@@ -132,14 +132,14 @@ impl Deliverer {
 
     /// Returns a subscription's rights. `known` caches them until the access rules or the filter change. The client must not be locked.
     #[inline]
-    pub(crate) fn present_rights<'a>(
+    pub(crate) fn cached_read_access<'a>(
         &self,
         client: &Client,
         source: QueueOrHistorySubscription<'_>,
         known: &'a mut Option<CachedReadAccess>,
     ) -> &'a CachedReadAccess {
         known.take_if(|it| it.generation != self.permissions.generation() || it.filter != *source.filter);
-        known.get_or_insert_with(|| self.read_rights(client, source))
+        known.get_or_insert_with(|| self.compute_read_access(client, source))
     }
 
     /// Returns whether the cached rights are still valid and show that the access rules allow the topic.
@@ -151,7 +151,11 @@ impl Deliverer {
     }
 
     #[cold]
-    fn read_rights(&self, client: &Client, source: QueueOrHistorySubscription<'_>) -> CachedReadAccess {
+    fn compute_read_access(
+        &self,
+        client: &Client,
+        source: QueueOrHistorySubscription<'_>,
+    ) -> CachedReadAccess {
         let (generation, identity) =
             (self.permissions.generation(), self.permissions.identity_for_rules(client));
         let is_automatic = self.routing.automatic_filters(client).contains(source.subscription);
@@ -164,7 +168,10 @@ impl Deliverer {
                     .check(&identity, client.own_id(), AclOperation::Subscribe(source.filter, source.qos))
                     .is_ok(),
             mountpoint: identity.mountpoint().into(),
-            service: self.permissions.service_reads(client, source.answered).filter(|_| !is_automatic),
+            service: self
+                .permissions
+                .stored_read_authorizer(client, source.answered)
+                .filter(|_| !is_automatic),
         }
     }
 }

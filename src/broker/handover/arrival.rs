@@ -31,14 +31,14 @@ impl SessionInstaller {
 }
 
 impl ArrivingSessionHandle for ArrivingSession {
-    fn routed_by(&self) -> u64 {
+    fn last_route_sequence(&self) -> u64 {
         self.routed_by
     }
 
     fn is_unknown(&self) -> bool {
         self.client
             .as_ref()
-            .is_some_and(|client| client.lock().awareness() == ClientSessionAwareness::Unknown)
+            .is_some_and(|client| client.lock().session_awareness() == ClientSessionAwareness::Unknown)
     }
 
     fn finish(
@@ -50,8 +50,8 @@ impl ArrivingSessionHandle for ArrivingSession {
         let installer = self.installer.upgrade().ok_or(MalformedSession)?;
         let client = self.client.clone().ok_or(MalformedSession)?;
         // Check before reading the snapshot: reading accepts its shared messages, and their origins are told of that.
-        installer.check_newest(client.id(), claim)?;
-        let mut image = installer.read_image(state)?;
+        installer.check_claim_is_newest(client.id(), claim)?;
+        let mut image = installer.decode_session_snapshot(state)?;
         installer.add_unknown_origins(&mut image);
         let met = installer.member_origins();
         installer.install(&client, image, claim, SessionSnapshotSource::Move(missing))?;
@@ -66,7 +66,7 @@ impl ArrivingSessionHandle for ArrivingSession {
                 with_session_here(&client, |state| {
                     state.session.meet_origins(&origins, true);
                     state.session.finish_arrival(missing);
-                    state.note_answered();
+                    state.note_unsaved_private_change();
                 });
             }
         }))

@@ -150,8 +150,8 @@ impl DepartingSessionHandle for DepartingSession {
         self.client.lock().record.unshared_filters()
     }
 
-    fn is_acknowledged(&self) -> bool {
-        self.client.lock().session.unacknowledged() == 0 && !self.client.awaits_former.load(Ordering::Acquire)
+    fn are_publishes_confirmed(&self) -> bool {
+        self.client.lock().session.owed_ack_count() == 0 && !self.client.awaits_former.load(Ordering::Acquire)
     }
 
     fn claim(&self) -> u64 {
@@ -237,7 +237,7 @@ impl DepartingSessionHandle for DepartingSession {
             let in_flight = state.session.sent().filter(|it| it.token.is_some() && stays(it.message.topic()));
             let in_flight: CountedPublishIds = in_flight.map(|it| it.message.publish).collect();
             for lost in left_behind.into_iter().chain([in_flight]) {
-                departures.context.blocks.note_exit(
+                departures.context.blocks.note_messages_removed(
                     BacklogRemovalReason::Loss(LossReason::Site),
                     BacklogReceiver::Client(self.client.id()),
                     || lost,
@@ -245,7 +245,7 @@ impl DepartingSessionHandle for DepartingSession {
             }
             // The messages and the will have moved with the session. Clear them, so that ending it here affects
             // neither.
-            state.session.release_tokens();
+            state.session.release_delivery_tokens();
             state.session = Session::new(departures.context.limits().session.clone());
             state.record.will = None;
             departures.endings.end_session(&self.client, state, &mut batch);

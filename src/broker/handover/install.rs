@@ -40,7 +40,7 @@ pub enum SessionSnapshotSource<'a> {
 
 impl SessionInstaller {
     /// Creates and installs a session from its snapshot. This node owns it with `claim`.
-    pub(in crate::broker) fn create_from_image(
+    pub(in crate::broker) fn create_from_snapshot(
         &self,
         image: SessionSnapshot,
         claim: Stamp,
@@ -65,20 +65,23 @@ impl SessionInstaller {
         record.expiry = record.expiry.min(self.context.max_expiry(id));
         let mut subscriptions = std::mem::take(&mut record.subscriptions);
         let client = Arc::new(Client::new(id, Session::new(limits.session.clone()), record));
-        let changing = client.change_subscriptions();
+        let changing = client.lock_subscription_changes();
         for (filter, subscription) in &mut subscriptions {
-            subscription.restricted = self.routing.restriction(&client, filter, subscription.qos).is_some();
+            subscription.restricted =
+                self.routing.read_restriction_reason(&client, filter, subscription.qos).is_some();
         }
         let mut state = client.lock();
         state.record.subscriptions = subscriptions.clone();
-        state.owe_retained(owed_retained);
+        state.schedule_retained_delivery(owed_retained);
         drop(state);
         for (filter, subscription) in &subscriptions {
             self.routing.route(filter, Subscriber(client.clone()), *subscription, false);
         }
         let filters: Vec<_> = subscriptions.into_keys().collect();
-        let routed_by =
-            self.context.cluster().map_or(0, |it| it.sets.add_interest(&filters, &filters, true, now));
+        let routed_by = self
+            .context
+            .cluster()
+            .map_or(0, |it| it.sets.add_subscriber_routes(&filters, &filters, true, now));
         drop(changing);
         Ok((client, routed_by))
     }
@@ -94,7 +97,7 @@ impl SessionInstaller {
 
     /// Returns an error if the client has a later session here than one with this claim. If it has made a clean start
     /// since, the older session must not come back.
-    pub(super) fn check_newest(&self, id: &str, claim: Stamp) -> Result<(), MalformedSession> {
+    pub(super) fn check_claim_is_newest(&self, id: &str, claim: Stamp) -> Result<(), MalformedSession> {
         let later = self.sessions.find(id).filter(|former| !has_older_claim(former, claim));
         later.map_or(Ok(()), |_| Err(MalformedSession))
     }
@@ -108,12 +111,12 @@ impl SessionInstaller {
         claim: Stamp,
         mut source: SessionSnapshotSource<'_>,
     ) -> Result<(), MalformedSession> {
-        self.check_newest(client.id(), claim)?;
+        self.check_claim_is_newest(client.id(), claim)?;
         let (has_notes, clocks) =
             (image.body.seen.is_some() || image.ancestry.version.is_known(), InstantWallConverter::read());
         let (now, cluster) = (clocks.now, self.context.cluster());
         let is_restored = matches!(source, SessionSnapshotSource::Disk(..));
-        let (head, mut session, mut ancestry) = self.open_image(image, now)?;
+        let (head, mut session, mut ancestry) = self.unpack_snapshot(image, now)?;
         ancestry.fresh = None;
         if !matches!(source, SessionSnapshotSource::Move(_)) {
             ancestry.version.fork();
@@ -132,7 +135,7 @@ impl SessionInstaller {
             ancestry.notes.had_below.extend(replica_positions_by_origin(part));
             session.continue_from_replica(part);
         }
-        session.spread_ids(getrandom::u64().unwrap_or_default());
+        session.randomize_packet_id_skip(getrandom::u64().unwrap_or_default());
         // A node that was not asked yet may still have an older state of this session, or a replica of it.
         cluster.inspect(|it| match is_restored {
             true => it.handovers.note_possible_stale_sessions(now),
@@ -141,7 +144,7 @@ impl SessionInstaller {
         let mut state = client.lock();
         *state.record.lineage.ancestry.allocate() = ancestry;
         if cluster.is_some() {
-            state.record.lineage.begin_notes(&mut session);
+            state.record.lineage.start_merge_log(&mut session);
         }
         let held = std::mem::replace(&mut state.session, session);
         state.session.absorb(held, head.claim);
@@ -149,7 +152,7 @@ impl SessionInstaller {
         self.sessions.set_expiry_timer_at(client, &mut state, ends);
         match source {
             SessionSnapshotSource::Disk(number, saved) => {
-                state.session.doubt_unreleased();
+                state.session.mark_pubrels_possibly_missed();
                 self.storage.track_restored(client, &mut state, number, *saved);
             }
             SessionSnapshotSource::Move(missing) => state.session.finish_arrival(missing),
@@ -161,13 +164,13 @@ impl SessionInstaller {
         state.detach();
         // Save the session, unless it is from the disk and its client was offline: then the disk has all of it.
         if !is_restored || head.ends_ms.is_none() {
-            self.storage.keep_stored(client, &mut state);
+            self.storage.mark_session_for_saving(client, &mut state);
         }
         let earliest = if is_restored { now + RESTORED_WILL_DELAY_MIN } else { now };
         self.install_will(client, &mut state, &head, earliest, clocks);
         client.set_claim(claim);
         self.context.page_backlog(client, &mut state);
-        self.delivery.skip_corrections(&mut state);
+        self.delivery.skip_earlier_retained_resends(&mut state);
         let is_restricted = state.record.subscriptions.values().any(|subscription| subscription.restricted);
         drop(state);
         client.awaits_former.store(true, Ordering::Release);
@@ -175,16 +178,16 @@ impl SessionInstaller {
             self.sessions.registry().replace_if(client.clone(), |former| has_older_claim(former, claim));
         let former = former.map_err(|_| MalformedSession)?;
         match &former {
-            Some(former) => self.merge_former(client, former, has_notes, now),
+            Some(former) => self.merge_former_session(client, former, has_notes, now),
             None if is_restored => self.routing.restore_exclusive(client, head.exclusive, claim, now),
             None => self.routing.adopt_exclusive(client, now),
         }
         client.awaits_former.store(false, Ordering::Release);
         // Avoid the lock if possible: it would unpack a restored session, which has been packed to save memory by now.
         if is_restricted || former.is_some() {
-            self.subscriptions.remove_unreadable_after_move(client, now);
+            self.subscriptions.remove_unauthorized_after_move(client, now);
         }
-        self.context.trace_arrived(client);
+        self.context.trace_session_arrived(client);
         Ok(())
     }
 
@@ -202,7 +205,7 @@ impl SessionInstaller {
         mut part: SessionCatchUpRange,
     ) -> Result<(), MalformedSession> {
         let now = clock::now();
-        let (head, mut session, mut ancestry) = self.open_image(image, now)?;
+        let (head, mut session, mut ancestry) = self.unpack_snapshot(image, now)?;
         ancestry.notes.had_below.extend(replica_positions_by_origin(&part));
         ancestry.fresh = Some(SessionRecoveryPoint {
             last: ancestry.version.last(),
@@ -214,13 +217,13 @@ impl SessionInstaller {
         let body = session.export(&mut SessionCatchUpRange::default(), &[]);
         let (fresh, before) = {
             let mut state = client.lock();
-            (state.record.lineage.ancestry.fresh, state.last_message())
+            (state.record.lineage.ancestry.fresh, state.newest_message_dot())
         };
-        self.merge_image(client, SessionSnapshot { head, body, ancestry })?;
+        self.merge_session_snapshot(client, SessionSnapshot { head, body, ancestry })?;
         // Keep the mark `fresh` unless the client has used the session here. The mark says that origins send the later
         // messages to the session's owner, too.
         let mut state = client.lock();
-        let after = state.last_message();
+        let after = state.newest_message_dot();
         let own = state.record.lineage.ancestry.allocate();
         own.fresh = fresh.filter(|_| !own.is_served).map(|fresh| SessionRecoveryPoint {
             last: if after == before { fresh.last } else { own.version.last() },
@@ -231,7 +234,7 @@ impl SessionInstaller {
     }
 
     /// Unpacks a session's snapshot into its header, an offline session, and the version data that merges need.
-    pub(super) fn open_image(
+    pub(super) fn unpack_snapshot(
         &self,
         image: SessionSnapshot,
         now: Instant,
@@ -250,7 +253,7 @@ impl SessionInstaller {
         if ancestry.version.last().max(rank.changes) > MESSAGE_NUMBER_MAX {
             return Err(MalformedSession);
         }
-        session.skip_numbers(ancestry.version.last());
+        session.mark_numbers_used_up_to(ancestry.version.last());
         // The saved version may lag behind the messages, because it is not rewritten for each one.
         ancestry.version.advance(session.number_messages(), || getrandom::u64().unwrap_or_default());
         Ok((head, session, ancestry))
@@ -268,7 +271,7 @@ impl SessionInstaller {
         let Some(will) = head.will.clone().and_then(|will| will.into_pending(clocks.now)) else { return };
         // Wait no longer than the will's delay: the saved due time may come from a clock that was ahead.
         let latest = clocks.now + will.delay;
-        let due = head.will_due_ms.map_or(latest, |at| clocks.to_instant(at).min(latest));
+        let due = head.will_due_ms.map_or(latest, |at| clocks.to_future_instant(at).min(latest));
         let due = state.record.timers.expiry.map_or(due, |ends| due.min(ends.at()));
         state.record.will = Some(Box::new(will));
         self.sessions.set_will_timer(client, state, due.max(earliest));

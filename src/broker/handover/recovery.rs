@@ -27,12 +27,12 @@ impl SessionInstaller {
             image.head.client.clone(),
             SessionSnapshotSource::Disk(number, Box::new(SavedSessionState::of(&image.body))),
         );
-        self.create_from_image(image, Stamp(claim), source)?;
+        self.create_from_snapshot(image, Stamp(claim), source)?;
         let installed = self.sessions.find(&client);
         if let Some(client) = installed.as_ref().filter(|_| is_changed || may_be_behind) {
             let mut state = client.lock();
             if reserves_ids {
-                state.session.avoid_ids();
+                state.session.skip_possibly_used_packet_ids();
             }
             state.note_record_unsaved();
         }
@@ -59,11 +59,8 @@ impl SessionInstaller {
         id: &str,
     ) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster().ok_or(MalformedSession)?;
-        let live = replicated
-            .nodes
-            .first()
-            .map(|of| cluster.shared.origins_that_share_again(of))
-            .unwrap_or_default();
+        let live =
+            replicated.nodes.first().map(|of| cluster.shared.origins_that_redeliver(of)).unwrap_or_default();
         let (mut image, positions, starts, of) = {
             let kept = self.storage.replicas();
             let Some(replica) = kept.get(replicated.replica).filter(|replica| replica.claims(id).is_some())
@@ -83,7 +80,7 @@ impl SessionInstaller {
             former: of.name.as_str().to_owned(),
             claim: image.head.claim,
             filters: SessionRecordSnapshot::read(&image.head.record)?.into_record()?.unshared_filters(),
-            after: cluster.sets.origins_after(&positions, &of),
+            after: cluster.sets.stream_positions_by_origin(&positions, &of),
         };
         if cluster.context.is_far(&of.name) {
             let Some(lost) =
@@ -91,7 +88,7 @@ impl SessionInstaller {
             else {
                 return Ok(false);
             };
-            self.context.blocks.note_exit(
+            self.context.blocks.note_messages_removed(
                 BacklogRemovalReason::Loss(LossReason::Site),
                 BacklogReceiver::Client(id),
                 || lost,
@@ -107,7 +104,7 @@ impl SessionInstaller {
             .collect();
         let continued = match self.sessions.find(id) {
             Some(client) => self.merge_replica(&client, image, part),
-            None => self.create_from_image(image, claim, SessionSnapshotSource::Replica(part)),
+            None => self.create_from_snapshot(image, claim, SessionSnapshotSource::Replica(part)),
         };
         if continued.is_err() && self.sessions.registry().contains(id) {
             return Ok(false);

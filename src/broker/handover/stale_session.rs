@@ -32,7 +32,7 @@ use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 impl SessionInstaller {
     /// Decodes the snapshot of a session that another node has sent.
-    pub(super) fn read_image(&self, bytes: &[u8]) -> Result<SessionSnapshot, MalformedSession> {
+    pub(super) fn decode_session_snapshot(&self, bytes: &[u8]) -> Result<SessionSnapshot, MalformedSession> {
         let SessionSnapshot { head, body, ancestry } = SessionSnapshot::read(bytes)?;
         Ok(SessionSnapshot { head, body: body.accept(&*self.context, clock::now()), ancestry })
     }
@@ -42,19 +42,19 @@ impl SessionInstaller {
     pub(super) fn add_unknown_origins(&self, image: &mut SessionSnapshot) {
         if let Some((cluster, positions)) = self.context.cluster().zip(image.body.progress.positions.as_mut())
         {
-            positions.meet(|named| cluster.sets.later_origins(named));
+            positions.meet(|named| cluster.sets.origins_unknown_to_former_owner(named));
         }
     }
 
     /// Merges another node's state of a client's session into the session here.
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<MergedSessionPart, MalformedSession> {
-        let mut image = self.read_image(bytes)?;
+        let mut image = self.decode_session_snapshot(bytes)?;
         self.add_unknown_origins(&mut image);
-        self.merge_image(&self.sessions.find(id).ok_or(MalformedSession)?, image)
+        self.merge_session_snapshot(&self.sessions.find(id).ok_or(MalformedSession)?, image)
     }
 
     /// Merges another state of a client's session into the one here. Fails if the session is moving to another node.
-    pub(in crate::broker) fn merge_image(
+    pub(in crate::broker) fn merge_session_snapshot(
         &self,
         client: &Arc<Client>,
         mut image: SessionSnapshot,
@@ -70,7 +70,7 @@ impl SessionInstaller {
                 BacklogItem::Stub(stub) => stub.publish,
             };
             let owed = || image.body.into_undelivered(clock::now()).map(name).collect();
-            self.context.blocks.note_exit(
+            self.context.blocks.note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::OtherUser),
                 BacklogReceiver::Client(client.id()),
                 owed,
@@ -108,7 +108,7 @@ impl SessionInstaller {
 
     /// Merges `former`, this node's older session of a client, into the session that has just arrived, and ends it. If
     /// `former` was sent to another node before, it is merged only if duplicates can be recognized (`has_notes`).
-    pub(super) fn merge_former(
+    pub(super) fn merge_former_session(
         &self,
         client: &Arc<Client>,
         former: &Arc<Client>,
@@ -120,9 +120,11 @@ impl SessionInstaller {
         let (blocks, receiver, mut state) =
             (&self.context.blocks, BacklogReceiver::Client(client.id()), former.lock());
         if state.record.identity != identity && !state.record.expiry.is_zero() {
-            blocks.note_exit(BacklogRemovalReason::PossibleLoss(LossReason::OtherUser), receiver, || {
-                state.session.owed()
-            });
+            blocks.note_messages_removed(
+                BacklogRemovalReason::PossibleLoss(LossReason::OtherUser),
+                receiver,
+                || state.session.owed(),
+            );
         }
         if state.record.was_shipped && !has_notes || state.record.identity != identity {
             state.record.will = None;
@@ -159,7 +161,7 @@ impl SessionInstaller {
                 } else {
                     BacklogRemovalReason::PossibleLoss(LossReason::Damage)
                 };
-                blocks.note_exit(exit, receiver, || owed);
+                blocks.note_messages_removed(exit, receiver, || owed);
             }
             batch.touch(client);
         }
@@ -185,7 +187,7 @@ impl SessionInstaller {
             return Err(MalformedSession);
         }
         let mut had_below = BTreeMap::new();
-        other.ancestry.end_fresh_if_known_to(&state.record.lineage.ancestry);
+        other.ancestry.clear_recovered_if_known_to(&state.record.lineage.ancestry);
         if let Some(fresh) = &mut other.ancestry.fresh
             && state.record.lineage.ancestry.version.has_moved_from(other.head.claim)
         {
@@ -195,9 +197,9 @@ impl SessionInstaller {
         // filters that `other` has added can be new.
         let mut descends = state.record.lineage.ancestry.includes(&other.ancestry);
         if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {
-            other = self.replace_holding(client, &mut state, other)?;
+            other = self.replace_offline_session(client, &mut state, other)?;
             let own = &state.record.lineage.ancestry;
-            other.ancestry.end_fresh_if_known_to(own);
+            other.ancestry.clear_recovered_if_known_to(own);
             (descends, former_filters) = (own.includes(&other.ancestry), None);
             // Origins resend to a restarted node what its disk lacks. `replica_positions_by_origin` identifies those duplicates.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
@@ -209,15 +211,15 @@ impl SessionInstaller {
         let ClientState { record: own, session, .. } = &mut *state;
         own.lineage.advance(session);
         if cluster.is_some() {
-            own.lineage.begin_notes(session);
+            own.lineage.start_merge_log(session);
         }
         let version = own.lineage.ancestry.version.clone();
         // Keep the other session's unfinished QoS 2 identifiers, unless the client has since been told that it has no
         // session, and so has discarded them.
         if own.lineage.continues_claim(head.claim) {
-            session.release_elsewhere(body.incomplete());
+            session.release_stale_session_ids(body.incomplete_qos2_ids());
         }
-        session.release_elsewhere(std::mem::take(&mut body.progress.unreleased_elsewhere));
+        session.release_stale_session_ids(std::mem::take(&mut body.progress.unreleased_elsewhere));
         session.inherit(
             body.progress
                 .positions
@@ -262,7 +264,7 @@ impl SessionInstaller {
             BacklogItem::Stub(stub) if is_known(number, stub.publish, None) => None,
             _ => Some(item),
         });
-        self.deliver_stale(client, unknown, batch)?;
+        self.deliver_merged_messages(client, unknown, batch)?;
         let mut state = client.lock();
         state.session.restore_order();
         let own = state.record.lineage.ancestry.allocate();
@@ -275,7 +277,7 @@ impl SessionInstaller {
     }
 
     /// Gives a session the messages from another state of itself. Fails if the session moves or ends meanwhile.
-    fn deliver_stale(
+    fn deliver_merged_messages(
         &self,
         client: &Arc<Client>,
         items: impl Iterator<Item = BacklogItem<QueuedMessage>>,
@@ -288,9 +290,11 @@ impl SessionInstaller {
                 return Err(MalformedSession); // The next owner knows which messages this session had.
             }
             match item {
-                BacklogItem::Stub(first) => state.session.absorb_stubs(first.with_following(&mut items)),
+                BacklogItem::Stub(first) => {
+                    state.session.merge_stale_session_stubs(first.collect_consecutive(&mut items))
+                }
                 BacklogItem::Loose(queued) => {
-                    if !self.delivery.deliver_moved(
+                    if !self.delivery.deliver_from_other_node(
                         client,
                         state,
                         &queued,
@@ -306,7 +310,7 @@ impl SessionInstaller {
     }
 
     /// Replaces the state of an offline session with the snapshot `newer`. Returns a snapshot of the replaced state.
-    fn replace_holding(
+    fn replace_offline_session(
         &self,
         client: &Arc<Client>,
         state: &mut ClientState,
@@ -314,8 +318,8 @@ impl SessionInstaller {
     ) -> Result<SessionSnapshot, MalformedSession> {
         let clocks = InstantWallConverter::read();
         let record = SessionRecordSnapshot::read(&newer.head.record)?.into_record()?;
-        let (head, mut session, mut ancestry) = self.open_image(newer, clocks.now)?;
-        session.spread_ids(getrandom::u64().unwrap_or_default());
+        let (head, mut session, mut ancestry) = self.unpack_snapshot(newer, clocks.now)?;
+        session.randomize_packet_id_skip(getrandom::u64().unwrap_or_default());
         let older = state.export(client, &mut SessionCatchUpRange::default(), &[], clocks.now);
         let had_below = std::mem::take(&mut ancestry.notes.had_below);
         // Keep the existing notes about changes of subscriptions, because those are merged already.
@@ -331,7 +335,7 @@ impl SessionInstaller {
         self.sessions.end_will(client, state);
         state.record.expiry = record.expiry.min(self.context.max_expiry(client.id()));
         self.sessions.cancel_timer(state.record.timers.allocate().expiry.take());
-        let ends = head.ends_ms.map_or(clocks.now + state.record.expiry, |at| clocks.to_instant(at));
+        let ends = head.ends_ms.map_or(clocks.now + state.record.expiry, |at| clocks.to_future_instant(at));
         self.sessions.set_expiry_timer_at(client, state, ends);
         self.install_will(client, state, &head, clocks.now, clocks);
         Ok(older)
@@ -348,12 +352,12 @@ impl SessionInstaller {
         subscriptions: HashMap<SubscriptionFilter, MatchOptions>,
         now: Instant,
     ) -> Option<u64> {
-        let changing = client.change_subscriptions();
+        let changing = client.lock_subscription_changes();
         let has_version = other.version.is_known();
         let (own, own_began, ended) = {
             let mut state = client.lock();
             let mut own = SessionMergeMetadata::clone(&state.record.lineage.ancestry);
-            if state.awareness() == ClientSessionAwareness::Unknown {
+            if state.session_awareness() == ClientSessionAwareness::Unknown {
                 demote_if_unconfirmed(&state.record, &mut own);
                 state.record.lineage.ancestry.allocate().notes = own.notes.clone();
             }
@@ -382,7 +386,8 @@ impl SessionInstaller {
             if is_older && (!is_unknown || client.lock().record.subscriptions.contains_key(&filter)) {
                 continue;
             }
-            let restricted = self.routing.restriction(client, &filter, subscription.qos).is_some();
+            let restricted =
+                self.routing.read_restriction_reason(client, &filter, subscription.qos).is_some();
             let subscription = MatchOptions { restricted, ..subscription };
             let mut state = client.lock();
             let record = &mut state.record;
@@ -399,12 +404,12 @@ impl SessionInstaller {
         }
         let mut state = client.lock();
         if has_version {
-            state.record.lineage.ancestry.allocate().merge_notes(other);
+            state.record.lineage.ancestry.allocate().merge_subscription_changes(other);
         }
         state.note_record_unsaved();
         drop(state);
         let cluster = self.context.cluster().filter(|_| !added.is_empty());
-        let routed_by = cluster.map(|cluster| cluster.sets.add_interest(&added, &added, true, now));
+        let routed_by = cluster.map(|cluster| cluster.sets.add_subscriber_routes(&added, &added, true, now));
         drop(changing);
         if !added.is_empty() || !ended.is_empty() {
             let (added_count, ended_count) = (added.len(), ended.len());
@@ -423,7 +428,7 @@ impl SessionInstaller {
 
 /// Gives a session the lowest priority in a merge if its client may never have learned of it, and has not subscribed.
 fn demote_if_unconfirmed(record: &SessionRecord, ancestry: &mut SessionMergeMetadata) {
-    if record.is_unconfirmed() && record.subscriptions.is_empty() {
+    if record.is_new_session_unconfirmed() && record.subscriptions.is_empty() {
         let lowest = SessionRecencyRank { connected: 1, changes: 0 };
         (ancestry.version.rank, ancestry.notes.since) = (lowest, Some(lowest));
     }
@@ -435,6 +440,6 @@ fn merge_replay_positions(client: &Client, others: SessionReplays) {
         let mut state = client.lock();
         state.record.merge_readings(others);
         state.note_record_unsaved();
-        state.start_readers();
+        state.wake_for_history_replay();
     }
 }

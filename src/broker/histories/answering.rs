@@ -33,7 +33,7 @@ impl Histories {
             None => NextPage::End,
             Some(StoredHistoryPage { last, content: Ok(page), .. }) => NextPage::Page(page, last),
             Some(StoredHistoryPage { last, content: Err(run), .. }) => {
-                match self.context.blocks.load_now(&run) {
+                match self.context.blocks.load_blocking(&run) {
                     None => NextPage::Missing,
                     Some(loaded) => NextPage::Page(
                         loaded

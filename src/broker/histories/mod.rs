@@ -86,7 +86,7 @@ impl Histories {
     }
 
     /// Waits until any history is declared. Only one task calls this.
-    pub async fn any_declared(&self) {
+    pub async fn wait_until_any_declared(&self) {
         while self.router.histories().is_empty() {
             self.declared.notified().await;
         }
@@ -95,7 +95,7 @@ impl Histories {
     /// Returns the time in microseconds by the cluster's most advanced clock, so that the records of a publisher that
     /// moves to another node stay in order.
     pub fn now(&self) -> u64 {
-        clock::cluster_us() + self.context.cluster().map_or(0, |it| it.context.clock.lead_us())
+        clock::cluster_us() + self.context.cluster().map_or(0, |it| it.context.clock.largest_member_lead_us())
     }
 
     /// Records a new message. Its publisher's acknowledgement then waits until the records are safe.

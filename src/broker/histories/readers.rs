@@ -76,19 +76,19 @@ impl HistoryReader {
 
     /// Calls `work` with the subscription's replay state. Returns `None` if the subscription or the connection has
     /// ended.
-    pub fn with_reading<T>(&self, work: impl FnOnce(&mut ReplayProgress) -> T) -> Option<T> {
-        self.reading(&mut *self.client.lock_without_waking().ok()?).map(work)
+    pub fn with_replay_progress<T>(&self, work: impl FnOnce(&mut ReplayProgress) -> T) -> Option<T> {
+        self.replay_progress_mut(&mut *self.client.lock_without_unpacking().ok()?).map(work)
     }
 
     /// Returns which records the reader has received, after forgetting the recordings that have expired by `now`.
     pub fn position(&self, max_age: u64, now: u64) -> Option<HistoryPosition> {
-        self.with_reading(|reading| {
+        self.with_replay_progress(|reading| {
             reading.position.forget_through(now.saturating_sub(max_age + 2 * HISTORY_EXTRA_RETENTION_US));
             reading.position.clone()
         })
     }
 
-    fn reading<'a>(&self, state: &'a mut ClientState) -> Option<&'a mut ReplayProgress> {
+    fn replay_progress_mut<'a>(&self, state: &'a mut ClientState) -> Option<&'a mut ReplayProgress> {
         let is_connected = state.epoch == self.epoch && state.attachment.is_some();
         let reading = state.record.readings.if_allocated()?.get_mut(&self.subscription.filter)?;
         let is_own = reading.task.as_ref().is_some_and(|(_, room)| Arc::ptr_eq(room, &self.room));
@@ -167,7 +167,7 @@ impl Histories {
     }
 
     /// Waits for readers that need a task, and takes them.
-    pub async fn next_readers(&self) -> Vec<HistoryReader> {
+    pub async fn wait_for_readers_to_spawn(&self) -> Vec<HistoryReader> {
         self.has_new_readers.notified().await;
         std::mem::take(&mut *self.new_readers.lock())
     }
@@ -186,10 +186,15 @@ impl Histories {
             filter: if reader.reads_all { &history.config.filter } else { &reader.filter },
             answered: &reader.room,
         };
-        let rights = self.delivery.present_rights(&reader.client, source, &mut reader.rights);
+        let rights = self.delivery.cached_read_access(&reader.client, source, &mut reader.rights);
         let (true, SpanContent::Record(body)) = (rights.has_service(), &found.content) else { return true };
         let Some(record) = HistoryRecord::read(body) else { return true };
-        let access = self.delivery.check_stored(&reader.client, source, &mut reader.rights, record.topic);
+        let access = self.delivery.check_job_or_record_access(
+            &reader.client,
+            source,
+            &mut reader.rights,
+            record.topic,
+        );
         drop(record);
         if access == JobOrRecordAccess::Denied {
             found.content = SpanContent::Nothing;
@@ -214,7 +219,7 @@ impl Histories {
         for count in 0..REPLAY_RECORDS_PER_YIELD {
             let mut state = client.lock();
             let has_room = state.session.is_idle();
-            let Some(reading) = reader.reading(&mut state) else {
+            let Some(reading) = reader.replay_progress_mut(&mut state) else {
                 turn = ReplayOutcome::Ended;
                 break;
             };
@@ -269,7 +274,7 @@ impl Histories {
                     let options = MatchOptions { restricted: options.restricted || !is_covered, ..options };
                     let sent = self.send(&client, state, (options, &reader.prefix), &message, &mut batch);
                     if let Some(SessionDeliveryOutcome::Dropped(DropReason::PacketTooLarge)) = sent {
-                        self.tell_of_gap(
+                        self.notify_client_of_gap(
                             &client,
                             client.lock(),
                             history,
@@ -281,7 +286,13 @@ impl Histories {
                 SpanContent::Gap(ended) if is_new && is_missed(*ended) && !reader.is_in_gap => {
                     let is_possible = *ended == RECORDS_POSSIBLY_LOST_MARKER;
                     reader.is_in_gap = !is_possible;
-                    self.tell_of_gap(&client, state, history, (options, stamp, is_possible), &mut batch);
+                    self.notify_client_of_gap(
+                        &client,
+                        state,
+                        history,
+                        (options, stamp, is_possible),
+                        &mut batch,
+                    );
                 }
                 _ if batch.now > reader.stored_at + REPLAY_POSITION_SAVE_EVERY => {
                     reader.stored_at = batch.now;
@@ -295,15 +306,15 @@ impl Histories {
     }
 
     /// Notes that a reader has got the newest record of each topic.
-    pub fn end_last(&self, reader: &HistoryReader) {
+    pub fn finish_last_value_replay(&self, reader: &HistoryReader) {
         let mut state = reader.client.lock();
-        if let Some(reading) = reader.reading(&mut state) {
+        if let Some(reading) = reader.replay_progress_mut(&mut state) {
             reading.awaits_last = false;
             state.note_record_unsaved();
         }
     }
 
-    fn tell_of_gap(
+    fn notify_client_of_gap(
         &self,
         client: &Arc<Client>,
         state: ClientGuard<'_>,
@@ -345,9 +356,9 @@ impl Histories {
         batch: &mut FlushAndMetricsBatch,
     ) -> Option<SessionDeliveryOutcome> {
         state.note_record_unsaved();
-        // `deliver_stored` itself reports a record that the client may not read.
+        // `deliver_job_or_record` itself reports a record that the client may not read.
         self.delivery
-            .deliver_stored(
+            .deliver_job_or_record(
                 client,
                 state,
                 options,

@@ -23,16 +23,16 @@ pub(super) struct HistoryTimestampRepair {
 
 impl Histories {
     /// Corrects the timestamps of some of the records that were made while the clock was ahead. Called periodically.
-    pub(super) fn redate_records(&self) {
+    pub(super) fn repair_future_timestamps(&self) {
         let mut redating = self.redating.lock();
         for _ in 0..RESTAMPED_HISTORY_PAGES_PER_TICK {
-            *redating = redating.take().or_else(|| self.begin_redating());
+            *redating = redating.take().or_else(|| self.begin_timestamp_repair());
             let Some(HistoryTimestampRepair { from, to, reached }) = &mut *redating else { return };
             let (shift, now) = (from.born - to.born, self.now());
             match self.read_page_after(from, *reached) {
                 NextPage::Missing => return,
                 NextPage::End => {
-                    self.context.with_groups(|backlogs| backlogs.end_tombstone(from));
+                    self.context.with_groups(|backlogs| backlogs.drop_lone_history_tombstone(from));
                     *redating = None;
                 }
                 NextPage::Page(page, last) => {
@@ -42,7 +42,7 @@ impl Histories {
                         if backlogs.oldest_page(from).is_some_and(|it| it.last == last) {
                             backlogs.end_oldest_page(from, now);
                         }
-                        backlogs.end_tombstone(from);
+                        backlogs.drop_lone_history_tombstone(from);
                     });
                 }
             }
@@ -50,8 +50,8 @@ impl Histories {
         }
     }
 
-    fn begin_redating(&self) -> Option<HistoryTimestampRepair> {
-        let (earliest, now) = (self.context.cluster()?.context.clock.earliest_us(), self.now());
+    fn begin_timestamp_repair(&self) -> Option<HistoryTimestampRepair> {
+        let (earliest, now) = (self.context.cluster()?.context.clock.earliest_credible_time_us(), self.now());
         let (from, shift) = self.context.with_groups(|backlogs| backlogs.take_misdated(earliest, now))?;
         tracing::info!(
             history = &*from.history,

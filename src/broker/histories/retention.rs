@@ -51,7 +51,7 @@ impl Histories {
     /// downtime.
     fn retention(&self, history: &HistoryConfig) -> Retention {
         let (blocks, now) = (&self.context.blocks, clock::now());
-        let limits = blocks.former_limits.relax(
+        let limits = blocks.former_limits.loosest_recent_limits(
             (RetentionConfigTable::History, &history.name),
             Retention::of_history(history),
             now,
@@ -86,7 +86,7 @@ impl Histories {
         {
             records += self.context.with_groups(|it| it.count_records(&key, |_| true));
             if oldest.is_none() {
-                self.context.with_groups(|it| it.end_tombstone(&key));
+                self.context.with_groups(|it| it.drop_lone_history_tombstone(&key));
             }
             while oldest.is_some_and(|last| last <= stamps.1) {
                 oldest = self.end_oldest_page(&key, now).1;
@@ -106,15 +106,15 @@ impl Histories {
     }
 
     /// Deletes the records beyond `max_age` and `max_bytes`. Called periodically, once the configuration is known.
-    pub(in crate::broker) fn end_old_records(&self) {
-        self.redate_records();
+    pub(in crate::broker) fn delete_records_past_retention(&self) {
+        self.repair_future_timestamps();
         let (mut parts, now, mut turn) = (self.parts(), self.now(), 0..DELETED_HISTORY_PAGES_PER_TICK);
         if parts.is_empty() {
             return;
         }
-        self.context.with_groups(|it| it.join_pages_of_ended_tracks());
+        self.context.with_groups(|it| it.join_pages_of_ended_recordings());
         self.report_damaged_records();
-        parts.thin_sort_by_key(|part| part.oldest);
+        parts.small_code_sort_by_key(|part| part.oldest);
         // `max_bytes` applies per recording node. If records taken over displaced a node's own, a restart would halve a
         // history.
         let mut bytes: BTreeMap<(&str, u64), usize> = BTreeMap::new();
@@ -147,7 +147,7 @@ impl Histories {
                 *bytes = bytes.saturating_sub(freed);
             }
             if oldest.is_none() && sized.stamps.1.saturating_add(max_age + HISTORY_EXTRA_RETENTION_US) < now {
-                self.context.with_groups(|it| it.end_tombstone(&sized.key));
+                self.context.with_groups(|it| it.drop_lone_history_tombstone(&sized.key));
             }
         }
         self.reprieves.lock().undeclared = undeclared;
@@ -182,7 +182,7 @@ impl Histories {
             backlogs.close_pages();
             let sized = backlogs.parts().filter_map(|(key, backlog)| {
                 let (oldest, stamps) =
-                    (backlogs.oldest_page(key).map(|it| it.last), backlogs.stamps_of(key)?);
+                    (backlogs.oldest_page(key).map(|it| it.last), backlogs.history_time_range(key)?);
                 Some(HistoryPartSize { key: key.clone(), bytes: backlog.bytes(), oldest, stamps })
             });
             sized.collect()
@@ -208,7 +208,7 @@ impl Histories {
                 |block: Option<u64>| block.is_some_and(|it| lost.contains(&it) && !announced.contains(&it));
             for (part, _) in backlogs.parts() {
                 let records = || CountedPublishIds::unnamed(backlogs.count_records(part, is_new));
-                self.context.blocks.note_exit(
+                self.context.blocks.note_messages_removed(
                     BacklogRemovalReason::Loss(LossReason::Damage),
                     BacklogReceiver::History(&part.history),
                     records,

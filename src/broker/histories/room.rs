@@ -40,10 +40,11 @@ impl Histories {
     }
 
     /// Returns the total size of message blocks above which history records are deleted to make room.
-    pub(in crate::broker) fn room_for_blocks(&self) -> usize {
+    pub(in crate::broker) fn eviction_threshold_bytes(&self) -> usize {
         let blocks = &self.context.blocks;
-        let of_budget = blocks.budget().of_blocks(blocks.usage()).0 / 100 * HISTORY_EVICT_AT_BUDGET_PERCENT;
-        let volume = (self.evictable_bytes() > 0).then(|| blocks.volume(None)).flatten();
+        let of_budget =
+            blocks.budget().block_limit_and_usage(blocks.usage()).0 / 100 * HISTORY_EVICT_AT_BUDGET_PERCENT;
+        let volume = (self.evictable_bytes() > 0).then(|| blocks.measure_disk_space(None)).flatten();
         volume.map_or(of_budget, |it| it.room().min(of_budget))
     }
 
@@ -66,17 +67,18 @@ impl Histories {
         let deletable = ((known.deletable.load(Relaxed) >> u8::from(has_aged)) + 2 * grown).min(own);
         let for_keeper = cluster
             .replicas
-            .take_room_for_records()
+            .take_keeper_history_capacity()
             .map_or(0, |room| own.saturating_sub(room))
             .min(deletable);
         known.deletable.store(deletable - for_keeper, Relaxed);
-        let (limit, used) = (self.room_for_blocks(), || blocks.budget().of_blocks(blocks.usage()).1);
+        let (limit, used) =
+            (self.eviction_threshold_bytes(), || blocks.budget().block_limit_and_usage(blocks.usage()).1);
         if !has_aged && for_keeper == 0 && used() <= limit / 10 * 8 {
             return None;
         }
 
-        blocks.unused();
-        let (used, replicas) = (used(), self.storage.replicated_records());
+        blocks.mark_and_list_unused();
+        let (used, replicas) = (used(), self.storage.replica_history_sizes());
         let (here, wanted): (usize, usize) =
             (replicas.iter().map(|it| it.here).sum(), replicas.iter().map(|it| it.all).sum());
         known.replicated.store(wanted, Relaxed);
@@ -86,18 +88,20 @@ impl Histories {
         let share =
             fair_size_cap(replicas.iter().map(|it| it.all).collect(), room - own.min(room / 2)) / 10 * 9;
         for replica in replicas.iter().filter(|replica| replica.all > share) {
-            cluster.replicas.tell_room_for_records(&replica.of, share);
+            cluster.replicas.send_history_capacity(&replica.of, share);
         }
         let freed =
-            self.give_way(own.saturating_sub(room.saturating_sub(wanted).max(room / 2)).max(for_keeper));
+            self.evict_records(own.saturating_sub(room.saturating_sub(wanted).max(room / 2)).max(for_keeper));
         let excess = used.saturating_sub(freed).saturating_sub(limit + limit / 20);
-        let declined = self.storage.decline_records(excess.min(here), |node| cluster.context.answers(node));
-        Some(freed + declined + self.give_way(excess.saturating_sub(declined)))
+        let declined = self
+            .storage
+            .evict_replica_history_records(excess.min(here), |node| cluster.context.answers(node));
+        Some(freed + declined + self.evict_records(excess.saturating_sub(declined)))
     }
 
     /// Notes whether records fill the memory on their way to the disk. No publisher waits for those with QoS 0, so they
     /// are dropped meanwhile.
-    pub(in crate::broker) fn watch_flood(&self, usage: BacklogUsage) {
+    pub(in crate::broker) fn update_memory_pressure(&self, usage: BacklogUsage) {
         let budget = self.context.blocks.budget();
         self.is_flooded.store(
             budget.disk.is_some()
@@ -108,7 +112,7 @@ impl Histories {
 
     /// Deletes history records until about this many bytes are free, and returns the bytes freed. Records beyond their
     /// configured limits go first, and then the oldest of the largest history.
-    fn give_way(&self, bytes: usize) -> usize {
+    fn evict_records(&self, bytes: usize) -> usize {
         if bytes == 0 {
             return 0;
         }

@@ -45,15 +45,15 @@ impl RouteHost for ClusterHost {
     fn set_peer_members(&self, share: &SubscriptionFilter, members: PeerGroupMembers) {
         if let Some(broker) = self.0.upgrade() {
             broker.shares.set_peer_members(share, members);
-            broker.context.cluster().inspect(|cluster| cluster.streams.meet_group(share));
-            broker.storage.note_group(share);
+            broker.context.cluster().inspect(|cluster| cluster.streams.note_remote_shared_group(share));
+            broker.storage.note_remote_members_changed(share);
         }
     }
 
     fn remove_peer_members(&self, share: &SubscriptionFilter, peer: PeerIndex) {
         if let (Some(broker), Some(name)) = (self.0.upgrade(), &share.share) {
             broker.router.remove_peer_members(name, &share.filter, peer);
-            broker.storage.note_group(share);
+            broker.storage.note_remote_members_changed(share);
         }
     }
 
@@ -66,7 +66,7 @@ impl RouteHost for ClusterHost {
         matched.is_none_or(|matched| matched.peers.iter().any(|other| other == peer))
     }
 
-    fn own_members(&self, share: &SubscriptionFilter) -> GroupMemberCount {
+    fn local_group_members(&self, share: &SubscriptionFilter) -> GroupMemberCount {
         let group = self.0.upgrade().and_then(|broker| broker.shares.group(share));
         group.map(|group| group.members()).unwrap_or_default()
     }
@@ -80,30 +80,30 @@ impl ReplicatedDataHost for ClusterHost {
         }
     }
 
-    fn hide_retained(&self, key: &[u8], stamp: Option<Stamp>) {
+    fn handle_retained_removed(&self, key: &[u8], stamp: Option<Stamp>) {
         if let Some(broker) = self.0.upgrade() {
             broker.retained.hide(key, stamp);
-            broker.storage.note_cleared(key, stamp);
+            broker.storage.note_retained_cleared(key, stamp);
         }
     }
 
-    fn show_access(&self, entry: &Entry) {
+    fn handle_access_entry(&self, entry: &Entry) {
         if let Some(broker) = self.0.upgrade() {
             broker.tables.handle_entry(entry.key(), Some((entry.value().unwrap_or_default(), entry.stamp())));
-            broker.storage.note_access(entry.key(), Some(entry));
+            broker.storage.note_access_entry_changed(entry.key(), Some(entry));
         }
     }
 
-    fn set_lacks_access(&self, lacks_access: bool) {
+    fn set_awaits_access_data(&self, lacks_access: bool) {
         if let Some(broker) = self.0.upgrade() {
-            broker.permissions.set_lacks_users(lacks_access);
+            broker.permissions.set_lacks_cluster_users(lacks_access);
         }
     }
 
-    fn hide_access(&self, key: &[u8]) {
+    fn handle_access_removed(&self, key: &[u8]) {
         if let Some(broker) = self.0.upgrade() {
             broker.tables.handle_entry(key, None);
-            broker.storage.note_access(key, None);
+            broker.storage.note_access_entry_changed(key, None);
         }
     }
 
@@ -150,7 +150,7 @@ impl ForwardHost for ClusterHost {
         broker.context.metrics.messages_received[1..].iter().map(|counter| counter.get()).sum()
     }
 
-    fn handle_caught_up(&self) {
+    fn handle_route_wait_ended(&self) {
         if let Some(broker) = self.0.upgrade() {
             broker.route_barrier.release();
         }
@@ -189,10 +189,10 @@ impl SessionHost for ClusterHost {
 
     fn client_awareness(&self, id: &str) -> ClientSessionAwareness {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.find(id));
-        client.map_or(ClientSessionAwareness::Known, |client| client.lock().awareness())
+        client.map_or(ClientSessionAwareness::Known, |client| client.lock().session_awareness())
     }
 
-    fn has_begun_without(&self, id: &str, claim: Stamp) -> bool {
+    fn is_unmerged_and_newer_than(&self, id: &str, claim: Stamp) -> bool {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.find(id));
         client.is_some_and(|client| {
             let lineage = &client.lock().record.lineage;
@@ -204,7 +204,7 @@ impl SessionHost for ClusterHost {
         self.0.upgrade().ok_or(MalformedSession)?.installer.merge(id, state)
     }
 
-    fn sessions_with_notes(&self) -> Vec<Box<str>> {
+    fn sessions_with_merge_state(&self) -> Vec<Box<str>> {
         let Some(broker) = self.0.upgrade() else { return Vec::new() };
         let clients = broker.sessions.awake().filter(|it| it.lock().session.expects_stale_session());
         clients.map(|client| client.id().into()).collect()

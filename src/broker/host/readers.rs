@@ -42,10 +42,11 @@ impl CatchUpHost for ClusterHost {
         let positions = state.session.positions().filter(|it| it.is_behind(origin));
         let wanted =
             positions.map(|it| it.wants(origin, own, state.record.unshared_filters())).unwrap_or_default();
-        (state.record.is_here() && (wanted.is_empty() || !state.is_crowded())).then_some(wanted)
+        (state.record.is_here() && (wanted.is_empty() || !state.is_connected_with_full_queue()))
+            .then_some(wanted)
     }
 
-    fn take_reply(
+    fn apply_catch_up_reply(
         &self,
         id: &str,
         step: &CatchUpReply<'_>,
@@ -56,7 +57,7 @@ impl CatchUpHost for ClusterHost {
             batch.finish(&broker.context.metrics);
             with_session_here(&client, |state| {
                 let ended = has_all.then(|| finish_catch_up_step(state, step)).flatten();
-                state.note_answered();
+                state.note_unsaved_private_change();
                 broker.context.page_backlog(&client, state);
                 ended
             })?
@@ -68,7 +69,7 @@ impl CatchUpHost for ClusterHost {
         let rejoin = |state: &mut ClientState| {
             let not_needed = if gives_up { state.session.catch_up(origin, clock::now()) } else { Vec::new() };
             state.session.with_positions(|positions| positions.rejoin(origin));
-            state.note_answered();
+            state.note_unsaved_private_change();
             not_needed
         };
         self.client(id).and_then(|client| with_session_here(&client, rejoin)).unwrap_or_default()
@@ -82,7 +83,7 @@ impl CatchUpHost for ClusterHost {
         let new: Vec<u64> =
             origins.iter().copied().filter(|origin| !had_below.contains_key(origin)).collect();
         state.session.meet_origins(&new, false);
-        state.note_stored_form();
+        state.note_unsaved_internal_change();
     }
 
     fn needed_origins(&self, id: &str, former: &str) -> Vec<u64> {
@@ -97,7 +98,7 @@ impl CatchUpHost for ClusterHost {
         let state = client.lock();
         // An older version of the session, which is not merged yet, may still need the messages kept under this claim.
         let is_undecided = state.session.expects_stale_session()
-            && !SessionCatchUpRange::is_passed_over(claim)
+            && !SessionCatchUpRange::is_skipped_marker(claim)
             && !state.record.lineage.ancestry.version.has_moved_from(claim);
         let mut parts = state.session.positions().into_iter().flat_map(SessionCatchUpPositions::parts);
         let is_needed = parts.any(|it| {
@@ -128,12 +129,12 @@ fn deliver_missed_messages(
         let goes_on = state.record.is_here()
             && !(state.attachment.is_some() && state.session.lacks_room_for(entry.message.size()));
         let pass = |it: &mut SessionCatchUpPositions| {
-            (goes_on && it.is_reading(read.origin)).then(|| it.pass(read, *own, entry, topic))
+            (goes_on && it.is_applying_catch_up_reply(read.origin)).then(|| it.pass(read, *own, entry, topic))
         };
         if state.session.with_positions(pass)?? {
             let queued =
                 QueuedMessage::new(entry.message.clone(), entry.message.qos, entry.message.retain, &[]);
-            delivery.deliver_moved(client, state, &queued, MessageSource::Reader, batch);
+            delivery.deliver_from_other_node(client, state, &queued, MessageSource::Reader, batch);
             state = client.lock();
         }
     }
@@ -149,8 +150,8 @@ fn finish_catch_up_step(
     let (origin, reply) = (step.read.origin, step.reply);
     let is_last = reply.is_end && step.is_last_source;
     let catches_up = state.session.with_positions(|positions| {
-        positions.is_reading(origin).then(|| {
-            reply.complete_below.inspect(|number| positions.pass_all_below(origin, *number));
+        positions.is_applying_catch_up_reply(origin).then(|| {
+            reply.complete_below.inspect(|number| positions.advance_all_streams_to(origin, *number));
             // Without `complete_below`, the reply is from a node that stands in for the origin. No publish overtakes
             // such a reply, because the reply covers all that this node sends.
             is_last && (reply.complete_below.is_none() || positions.buffers_all_skipped(origin))

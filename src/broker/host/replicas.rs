@@ -31,7 +31,7 @@ impl ClusterHost {
 }
 
 impl ReplicaHost for ClusterHost {
-    fn take_replica(
+    fn store_replica_batch(
         &self,
         of: &IncarnationId,
         series: u64,
@@ -49,8 +49,8 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.list())
     }
 
-    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata)) {
-        self.with_replicas(|kept| kept.change_head(replica, change));
+    fn update_replica_head(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata)) {
+        self.with_replicas(|kept| kept.update_replica_header(replica, change));
     }
 
     fn note_unfollowed(&self, replica: ReplicaId) {
@@ -67,7 +67,7 @@ impl ReplicaHost for ClusterHost {
             kept.has_news()
         });
         if has_news {
-            self.want_batch();
+            self.request_save();
         }
     }
 
@@ -91,7 +91,7 @@ impl ReplicaHost for ClusterHost {
         // Remove the session from the replica only after it is installed, so that each saved batch has it in one of the
         // two.
         if revived != Ok(false) {
-            self.forget_replicated(replicated.replica, client);
+            self.drop_replicated_session(replicated.replica, client);
         }
         revived
     }
@@ -100,7 +100,7 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.get(replica).map(|replica| replica.positions()).unwrap_or_default())
     }
 
-    fn forget_replicated(&self, replica: ReplicaId, client: &str) {
+    fn drop_replicated_session(&self, replica: ReplicaId, client: &str) {
         self.with_replicas(|kept| kept.remove_session(replica, client));
     }
 
@@ -136,19 +136,19 @@ impl ReplicaHost for ClusterHost {
         self.with_broker(|broker| broker.storage.restored_batches())
     }
 
-    fn activity(&self) -> Arc<PeriodicWorkSignal> {
+    fn activity_signal(&self) -> Arc<PeriodicWorkSignal> {
         self.with_broker(|broker| broker.context.activity.clone())
     }
 
-    fn want_batch(&self) {
-        self.with_broker(|broker| broker.storage.gate.wake_writer());
+    fn request_save(&self) {
+        self.with_broker(|broker| broker.storage.gate.request_save_now());
     }
 
     fn end_will(&self, client: &str, claim: Stamp) {
         self.with_broker(|broker| broker.storage.end_will(client, claim));
     }
 
-    fn end_wills(&self, claim: Stamp, delay: Duration, of_persistent: bool) {
+    fn drop_wills_up_to(&self, claim: Stamp, delay: Duration, of_persistent: bool) {
         let Some(broker) = self.0.upgrade() else { return };
         for client in broker.sessions.awake() {
             let mut state = client.lock();
@@ -159,7 +159,7 @@ impl ReplicaHost for ClusterHost {
         }
     }
 
-    fn end_retained_wills(&self, now: std::time::Instant) {
+    fn drop_wills_already_retained(&self, now: std::time::Instant) {
         let Some(broker) = self.0.upgrade() else { return };
         for client in broker.sessions.awake() {
             let mut state = client.lock();
@@ -182,7 +182,7 @@ impl ReplicaHost for ClusterHost {
         self.with_broker(|broker| broker.storage.drop_restored_wills());
     }
 
-    fn drop_delayed(&self, through: u64, only_restored: bool) {
+    fn drop_delayed_messages(&self, through: u64, only_restored: bool) {
         self.with_broker(|broker| broker.delayed.forget_through(through, only_restored));
     }
 
@@ -214,7 +214,7 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.forget_published(replica, numbers));
     }
 
-    fn retire_replica(&self, replica: ReplicaId) {
+    fn drop_replica_contents(&self, replica: ReplicaId) {
         self.with_replicas(|kept| kept.retire(replica));
     }
 }

@@ -110,12 +110,12 @@ impl TopicRewriteRules {
 
     /// Renames the topic of a publish.
     pub fn topic(&self, topic: Topic<'_>, names: ClientIdAndUsername<'_>) -> RewrittenTopic {
-        self.publish.follow(topic.as_str(), topic.levels().map(Level::Literal), names)
+        self.publish.apply_first_matching_rule(topic.as_str(), topic.levels().map(Level::Literal), names)
     }
 
     /// Renames the filter of a subscription.
     pub fn filter(&self, filter: &TopicFilter, names: ClientIdAndUsername<'_>) -> RewrittenTopic {
-        self.subscribe.follow(filter.as_str(), filter.levels(), names)
+        self.subscribe.apply_first_matching_rule(filter.as_str(), filter.levels(), names)
     }
 }
 
@@ -130,7 +130,7 @@ impl RewriteRuleIndex {
     }
 
     /// Renames a text with these levels by the first rule whose source filter covers it, and whose expression matches.
-    fn follow<'a>(
+    fn apply_first_matching_rule<'a>(
         &self,
         text: &str,
         levels: impl Iterator<Item = Level<'a>>,

@@ -48,7 +48,7 @@ impl SaveBatchNumbers {
     }
 
     /// Returns the last batch of each earlier incarnation.
-    pub fn restored(&self) -> Vec<(IncarnationId, u64)> {
+    pub fn last_batch_per_incarnation(&self) -> Vec<(IncarnationId, u64)> {
         self.0.lock().restored.clone().into_iter().collect()
     }
 

@@ -107,7 +107,7 @@ impl OfflineMessageBundles {
         while unpacked < BUNDLE_SPLIT_BYTES_PER_BATCH
             && let Some((number, bundle)) = self.stored.pop_first()
         {
-            decode_bundled_messages(&bundle).for_each(|it| it.put(changes));
+            decode_bundled_messages(&bundle).for_each(|it| it.put_as_own_entry(changes));
             changes.remove(OFFLINE_MESSAGE_BUNDLES_TABLE, &number.to_be_bytes());
             unpacked += bundle.len();
         }
@@ -117,14 +117,14 @@ impl OfflineMessageBundles {
                 bundle.extend(new);
                 changes.put(OFFLINE_MESSAGE_BUNDLES_TABLE, &number.to_be_bytes(), bundle.clone());
             } else {
-                decode_bundled_messages(&new).for_each(|it| it.put(changes));
+                decode_bundled_messages(&new).for_each(|it| it.put_as_own_entry(changes));
             }
         }
     }
 }
 
 impl BundledOfflineMessage<'_> {
-    fn put(&self, changes: &mut StoreChanges) {
+    fn put_as_own_entry(&self, changes: &mut StoreChanges) {
         changes.put(
             SESSION_QUEUE_ENTRIES_TABLE,
             &session_queue_entry_key(self.session, self.number),
@@ -140,7 +140,7 @@ impl BundledOfflineMessage<'_> {
 fn unbundle_session_messages(bundle: &mut Vec<u8>, session: u64, changes: &mut StoreChanges) -> bool {
     let taken = decode_bundled_messages(bundle)
         .filter(|it| it.session == session)
-        .inspect(|it| it.put(changes))
+        .inspect(|it| it.put_as_own_entry(changes))
         .count();
     if taken > 0 {
         let others = decode_bundled_messages(bundle).filter(|it| it.session != session);
@@ -160,7 +160,7 @@ mod tests {
             .iter()
             .filter(|(table, ..)| *table == OFFLINE_MESSAGE_BUNDLES_TABLE)
             .filter_map(|(.., bundle)| bundle);
-        bundles.flat_map(decode_bundled_messages).for_each(|it| it.put(&mut all));
+        bundles.flat_map(decode_bundled_messages).for_each(|it| it.put_as_own_entry(&mut all));
         let entries = all.iter().filter(|(table, ..)| *table != OFFLINE_MESSAGE_BUNDLES_TABLE);
         entries.filter_map(|(table, key, value)| Some((table, key.to_vec(), value?.to_vec()))).collect()
     }
@@ -201,7 +201,7 @@ mod tests {
                     let addition =
                         BundledOfflineMessage { session, number: *number, queued: &value, progress };
                     bundles.add(addition);
-                    addition.put(&mut model);
+                    addition.put_as_own_entry(&mut model);
                 }
                 bundles.finish_batch(&mut disk);
                 assert!(unpacked(&disk) == unpacked(&model), "batch {batch}");

@@ -22,7 +22,7 @@ impl BrokerStorage {
         let entries = unsaved.retained.len() + unsaved.access.lock().len();
         let of_cluster = self.context.cluster().map_or(0, |cluster| {
             let streams = &cluster.streams;
-            let pins = streams.floors().unsaved();
+            let pins = streams.lock_retention_pins().unsaved();
             pins + streams.unsaved_forwards() + cluster.shared.with_backlogs(|it| it.unsaved())
         });
         let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
@@ -40,10 +40,10 @@ impl BrokerStorage {
         let number = self.unsaved.batch.fetch_add(1, Ordering::Relaxed) + 1;
         let awaited = std::mem::take(&mut *self.unsaved.awaited.lock());
         if !awaited.is_empty() || full_sync.sessions() > 0 {
-            self.gate.want_messages();
+            self.gate.request_message_save();
         }
-        let job_turns = self.gate.take_job_turns();
-        let clients = self.assign_gated_to_batch(number);
+        let job_turns = self.gate.take_bursts_with_jobs();
+        let clients = self.assign_held_output_to_batch(number);
         let clocks = InstantWallConverter::read();
         self.sweep_tombstones(clocks.now);
         self.context.blocks.take_removed(changes);
@@ -51,26 +51,26 @@ impl BrokerStorage {
         // collected next.
         let (kept, mut passed_on, is_passing) = self.replicas.take_unsaved(full_sync.passes_on());
         let atomic = self.unsaved.atomic.write();
-        self.take_retained(changes, clocks.now);
-        self.unsaved.take_access(changes);
+        self.collect_retained_changes(changes, clocks.now);
+        self.unsaved.collect_access_changes(changes);
         self.delayed.take_unsaved(|number, message| {
-            self.unsaved.begin(1);
+            self.unsaved.count_as_being_written(1);
             let saved = message.map(|(due, message)| SavedDelayedMessage {
-                due_ms: clocks.to_wall_ms(due),
+                due_ms: clocks.to_future_wall_ms(due),
                 message: SavedMessage::of(message, clocks),
             });
             changes.set(DELAYED_MESSAGES_TABLE, &number.to_be_bytes(), saved.map(|saved| write(&saved)));
         });
         let mut streams = SavedForwardPositions::default();
         if let Some(cluster) = self.context.cluster() {
-            self.take_floors(cluster, changes);
+            self.collect_stream_pin_changes(cluster, changes);
             let mut put = |stream: StoredForwardStreamKey<'_>, change| {
                 self.put_stream_change(changes, stream, change, clocks)
             };
             streams = cluster.streams.save_forwards(&mut put);
             full_sync.resend_forwards(|| cluster.streams.resend(&mut put));
             cluster.shared.store_copies(&streams.copies);
-            self.take_shares(cluster, job_turns.is_some(), changes, clocks);
+            self.collect_group_backlog_changes(cluster, job_turns.is_some(), changes, clocks);
         }
         let mut sleepers = StoreChanges::default();
         let (positions, turns) =
@@ -85,9 +85,9 @@ impl BrokerStorage {
             self.unsaved.batches.number(&me, changes);
         }
         changes.append(kept);
-        self.take_groups(changes);
-        self.take_losses(changes);
-        self.take_clock_steps(changes);
+        self.collect_remote_group_changes(changes);
+        self.collect_loss_report_changes(changes);
+        self.collect_clock_step_changes(changes);
         self.context.blocks.take_unsaved(changes);
         let count = self.unsaved.collected.swap(0, Ordering::Relaxed);
         let (of_origins, turns) = turns

@@ -56,7 +56,7 @@ impl SaveBatchWaiters {
 impl BrokerStorage {
     /// Assigns all held-back output to `batch`, and returns its clients. Call this before collecting the batch, so that
     /// the batch has the changes that caused the output.
-    pub(super) fn assign_gated_to_batch(&self, batch: u64) -> Vec<Arc<Client>> {
+    pub(super) fn assign_held_output_to_batch(&self, batch: u64) -> Vec<Arc<Client>> {
         let clients = self.gate.take_clients();
         for client in &clients {
             client.lock().assign_output_to_batch(batch);
@@ -80,7 +80,7 @@ impl BrokerStorage {
 
     /// Disconnects the clients whose output waits, because the disk has failed. They have not been told that anything
     /// succeeded, so they ask again on their next connection.
-    pub fn give_up_waiting(&self, SaveBatchWaiters { clients, turns, .. }: SaveBatchWaiters) {
+    pub fn disconnect_batch_waiters(&self, SaveBatchWaiters { clients, turns, .. }: SaveBatchWaiters) {
         turns.iter().for_each(|turn| turn.give_up());
         for client in clients {
             let state = client.lock();

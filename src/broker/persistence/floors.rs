@@ -18,9 +18,9 @@ const SESSION_STREAM_PINS_TABLE: StoreTable = StoreTable("slots");
 impl BrokerStorage {
     /// Adds the changed pins to `changes`. A pin is the stream position from which an origin keeps messages for a
     /// session.
-    pub(super) fn take_floors(&self, cluster: &Cluster, changes: &mut StoreChanges) {
-        let mut floors = cluster.streams.floors();
-        self.unsaved.begin(floors.unsaved());
+    pub(super) fn collect_stream_pin_changes(&self, cluster: &Cluster, changes: &mut StoreChanges) {
+        let mut floors = cluster.streams.lock_retention_pins();
+        self.unsaved.count_as_being_written(floors.unsaved());
         for (client, pins) in floors.take_unsaved() {
             changes.set(
                 SESSION_STREAM_PINS_TABLE,
@@ -32,9 +32,13 @@ impl BrokerStorage {
 
     /// Restores the pins (stream positions from which origins keep messages for a session), and tracks their changes
     /// from then on.
-    pub(super) fn restore_floors(&self, state: &StateFile, unreadable: &mut usize) -> Result<(), StoreError> {
+    pub(super) fn restore_stream_pins(
+        &self,
+        state: &StateFile,
+        unreadable: &mut usize,
+    ) -> Result<(), StoreError> {
         let Some(cluster) = self.context.cluster() else { return Ok(()) };
-        let (mut floors, mut routes) = (cluster.streams.floors(), Vec::new());
+        let (mut floors, mut routes) = (cluster.streams.lock_retention_pins(), Vec::new());
         for_each_raw(state, SESSION_STREAM_PINS_TABLE, unreadable, |client, pins| {
             let client = std::str::from_utf8(client).ok()?;
             let (pins, filters) = decode_stream_pins_and_routes(pins)?;

@@ -78,11 +78,11 @@ impl BrokerStorage {
             StoredForwardChange::Runs(runs) if runs.added.is_empty() && runs.removed.is_empty() => return,
             StoredForwardChange::Runs(runs) => {
                 let (_, table, name) = name();
-                self.unsaved.begin(1);
-                return self.put_runs(changes, (table, &name), runs);
+                self.unsaved.count_as_being_written(1);
+                return self.put_paged_run_changes(changes, (table, &name), runs);
             }
         };
-        self.unsaved.begin(1);
+        self.unsaved.count_as_being_written(1);
         let saved = forward.map(|SavedForward { publication, message, since }| PendingForwardEntry {
             message: self.unsaved.sessions.put_message(changes, &message, clocks),
             retained: publication.retained.map(|stamp| stamp.0),
@@ -122,14 +122,18 @@ impl BrokerStorage {
             Some(())
         })?;
         for_each_raw(state, PAGED_INHERITED_FORWARDS_TABLE, unreadable, |key, value| {
-            cluster.streams.inherit_run(&decode_inherited_forward_key(key)?.0, self.read_run(value)?, true);
+            cluster.streams.inherit_paged_out_range(
+                &decode_inherited_forward_key(key)?.0,
+                self.decode_paged_run(value)?,
+                true,
+            );
             Some(())
         })?;
         for_each_raw(state, PAGED_FORWARDS_TABLE, unreadable, |key, value| {
-            cluster.streams.restore_run(
+            cluster.streams.restore_paged_out_range(
                 last_start?,
                 decode_pending_forward_key(key)?.0,
-                self.read_run(value)?,
+                self.decode_paged_run(value)?,
             );
             Some(())
         })?;

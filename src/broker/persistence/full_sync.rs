@@ -66,7 +66,7 @@ impl BrokerStorage {
     pub fn begin_full_sync(&self, scope: ReplicaScope) -> ReplicaFullSync {
         if scope == ReplicaScope::Wills {
             self.unsaved.notes_wills.store(true, Ordering::Relaxed);
-        } else if !self.unsaved.is_on() {
+        } else if !self.unsaved.is_tracking_enabled() {
             self.note_unsaved();
             if let Some(cluster) = self.context.cluster() {
                 cluster.streams.begin_storing(&BTreeMap::new());
@@ -76,7 +76,7 @@ impl BrokerStorage {
         self.unsaved.batches.begin_resend();
         // A session that opens after this listing marks itself as changed, so the keeper gets it, too.
         let left: Vec<_> = self.sessions.clients().collect();
-        for client in left.iter().filter(|client| !client.is_asleep()) {
+        for client in left.iter().filter(|client| !client.is_packed_offline()) {
             self.track_for_saving(client, &mut client.lock());
         }
         if scope == ReplicaScope::Sessions {

@@ -25,7 +25,7 @@ pub(super) struct SavedGroupsWithRemoteMembers {
 
 impl BrokerStorage {
     /// Notes that the members of a group on another node have changed.
-    pub(in crate::broker) fn note_group(&self, group: &SubscriptionFilter) {
+    pub(in crate::broker) fn note_remote_members_changed(&self, group: &SubscriptionFilter) {
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
             self.unsaved.groups.changed.lock().insert(group.clone());
         }
@@ -44,7 +44,7 @@ impl BrokerStorage {
     }
 
     /// Adds to `changes` the groups that have got their first member on another node, or have lost the last one.
-    pub(super) fn take_groups(&self, changes: &mut StoreChanges) {
+    pub(super) fn collect_remote_group_changes(&self, changes: &mut StoreChanges) {
         if self.context.phase() < NodePhase::Serving {
             return;
         }

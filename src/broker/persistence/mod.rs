@@ -118,7 +118,7 @@ impl BrokerStorage {
     }
 
     /// Marks a changed access entry, such as a ban, for the next write to disk. `None` removes the key.
-    pub(super) fn note_access(&self, key: &[u8], entry: Option<&Entry>) {
+    pub(super) fn note_access_entry_changed(&self, key: &[u8], entry: Option<&Entry>) {
         self.context.activity.note();
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
             self.unsaved.access.lock().insert(key.into(), entry.cloned());
@@ -171,7 +171,7 @@ pub struct CollectedSaveBatch {
     /// The other nodes that wait until the batch is written. Pass them to [`BrokerStorage::release_waiting`].
     pub origins: SaveBatchWaiters,
     /// The clients that wait until the disk and the keeper have the batch. Pass them to [`BrokerStorage::release_waiting`] or
-    /// [`BrokerStorage::give_up_waiting`].
+    /// [`BrokerStorage::disconnect_batch_waiters`].
     pub waiting: SaveBatchWaiters,
     /// The value for [`BrokerStorage::handle_stored`], once the batch is stored.
     pub stored: AfterSaveActions,
@@ -211,25 +211,25 @@ impl AfterSaveActions {
 }
 
 impl UnsavedChanges {
-    fn is_on(&self) -> bool {
+    fn is_tracking_enabled(&self) -> bool {
         self.is_on.load(Ordering::Relaxed)
     }
 
-    fn notes_wills(&self) -> bool {
-        self.is_on() || self.notes_wills.load(Ordering::Relaxed)
+    fn tracks_wills(&self) -> bool {
+        self.is_tracking_enabled() || self.notes_wills.load(Ordering::Relaxed)
     }
 
     /// Counts `count` more changes as being written. The caller holds the lock under which they were noted.
-    fn begin(&self, count: usize) {
+    fn count_as_being_written(&self, count: usize) {
         self.under_way.fetch_add(count, Ordering::AcqRel);
         self.collected.fetch_add(count, Ordering::Relaxed);
     }
 
     /// Adds the access entries, such as bans, that have changed since the last call to `changes`.
-    fn take_access(&self, changes: &mut StoreChanges) {
+    fn collect_access_changes(&self, changes: &mut StoreChanges) {
         let entries = {
             let mut changed = self.access.lock();
-            self.begin(changed.len());
+            self.count_as_being_written(changed.len());
             std::mem::take(&mut *changed)
         };
         for (key, entry) in entries {
@@ -251,18 +251,18 @@ impl BrokerStorage {
     }
 
     /// Returns whether changes are noted for [`BrokerStorage::take_unsaved`].
-    pub fn notes_unsaved(&self) -> bool {
-        self.unsaved.notes_wills()
+    pub fn tracks_unsaved_changes(&self) -> bool {
+        self.unsaved.tracks_wills()
     }
 
     /// Returns the number of the next batch, which will save all changes made so far.
-    pub(super) fn next_batch(&self) -> u64 {
+    pub(super) fn next_batch_number(&self) -> u64 {
         self.unsaved.batch.load(Ordering::Relaxed) + 1
     }
 
     /// Returns a guard that delays the collection of changes, so that all changes made under it are saved in one batch.
     pub(super) fn begin_atomic_change(&self) -> Option<RwLockReadGuard<'_, ()>> {
-        self.unsaved.is_on().then(|| self.unsaved.atomic.read())
+        self.unsaved.is_tracking_enabled().then(|| self.unsaved.atomic.read())
     }
 
     /// Handles a batch that is now stored: lets the origins drop the forwarded messages that it covers, and runs the
@@ -270,7 +270,7 @@ impl BrokerStorage {
     pub fn handle_stored(&self, stored: AfterSaveActions) {
         self.unsaved.under_way.fetch_sub(stored.count, Ordering::AcqRel);
         // If this node does not save sessions, it has no saved stream positions to confirm.
-        if let Some(cluster) = self.context.cluster().filter(|_| self.unsaved.is_on()) {
+        if let Some(cluster) = self.context.cluster().filter(|_| self.unsaved.is_tracking_enabled()) {
             cluster.streams.handle_stored(&stored.positions);
         }
         stored.awaited.into_iter().for_each(|then| then());
@@ -279,11 +279,11 @@ impl BrokerStorage {
     /// Calls `then` when the present state is on disk, and on the keeper if there is one. Calls it at once if this node
     /// saves nothing, or the disk fails.
     pub(super) fn when_stored(&self, then: WhenStored) {
-        if !self.unsaved.is_on() || self.is_disk_failing() {
+        if !self.unsaved.is_tracking_enabled() || self.is_disk_failing() {
             return then();
         }
         self.unsaved.awaited.lock().push(then);
-        self.gate.wake_writer();
+        self.gate.request_save_now();
     }
 
     /// Notes whether the disk works. After a failure, QoS 1 and 2 publishes that need the disk are refused until a
@@ -292,21 +292,21 @@ impl BrokerStorage {
         // Refuse publishes while the settings below change. Otherwise one could be acknowledged without waiting for the
         // disk.
         self.unsaved.is_failing.store(true, Ordering::Release);
-        self.context.cluster().inspect(|cluster| cluster.streams.floors().lacks_disk = !works);
+        self.context.cluster().inspect(|cluster| cluster.streams.lock_retention_pins().lacks_disk = !works);
         self.gate.note_disk(works);
-        self.let_publishers_wait();
+        self.gate_acks_on_saved_forwards();
         self.unsaved.is_failing.store(!works, Ordering::Release);
     }
 
     /// Sets whether clients learn of a change only when the keeper has it.
     pub fn wait_for_replica(&self, waits: bool) {
         self.gate.wait_for_replica(waits);
-        self.let_publishers_wait();
+        self.gate_acks_on_saved_forwards();
     }
 
     /// Makes publishers wait until their messages for unreachable nodes are saved, if there is a disk or a keeper to
     /// save them.
-    fn let_publishers_wait(&self) {
+    fn gate_acks_on_saved_forwards(&self) {
         if let Some(cluster) = self.context.cluster() {
             cluster.streams.wait_for_storage(self.gate.is_on());
         }
@@ -325,7 +325,7 @@ impl BrokerStorage {
 
     /// Returns whether the disk fails or is nearly full.
     #[inline]
-    pub fn lacks_disk(&self) -> bool {
+    pub fn disk_is_failing_or_full(&self) -> bool {
         self.is_disk_failing() || self.unsaved.is_short.load(Ordering::Relaxed)
     }
 
@@ -354,7 +354,7 @@ impl BrokerStorage {
                 || group.connected.iter().chain(&group.offline).any(|member| is_stored(&member.subscriber))
                 || self.context.cluster().is_some_and(|cluster| cluster.shared.has_backlog(&group.share))
         };
-        self.lacks_disk()
+        self.disk_is_failing_or_full()
             && (retain
                 || !matches.rules.is_empty()
                 || !matches.histories.is_empty()

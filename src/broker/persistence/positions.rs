@@ -51,7 +51,7 @@ fn wrap_positions_in_some(
 
 impl BrokerStorage {
     /// Makes the streams of other nodes continue from the positions of the persistent sessions.
-    pub(super) fn restore_positions(
+    pub(super) fn restore_stream_positions(
         &self,
         state: &StateFile,
         unreadable: &mut usize,

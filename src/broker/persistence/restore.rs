@@ -74,7 +74,7 @@ impl BrokerStorage {
     ) -> Result<RestoredEntryCounts, StoreError> {
         self.context.blocks.restore(state);
         let (clocks, mut restored) = (InstantWallConverter::read(), RestoredEntryCounts::default());
-        self.restore_access(state, &mut restored, clocks)?;
+        self.restore_access_entries(state, &mut restored, clocks)?;
         configure();
         self.restore_retained(state, &mut restored, clocks.now)?;
         for_each_decoded_entry(
@@ -82,28 +82,28 @@ impl BrokerStorage {
             DELAYED_MESSAGES_TABLE,
             &mut restored.unreadable,
             |number, saved: SavedDelayedMessage| {
-                let due = clocks.to_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
+                let due = clocks.to_future_instant(clocks.wall_ms.saturating_add(saved.left_ms(clocks)));
                 self.delayed.restore(decode_number_key(number)?, due, saved.message.into_message(clocks)?);
                 restored.delayed += 1;
                 Some(())
             },
         )?;
-        self.context.cluster().inspect(|it| self.delayed.begin_numbers(it.context.me().incarnation.0));
+        self.context.cluster().inspect(|it| self.delayed.seed_message_numbers(it.context.me().incarnation.0));
         self.unsaved.has_disk.store(true, Ordering::Relaxed);
         self.note_unsaved();
-        self.restore_positions(state, &mut restored.unreadable)?;
+        self.restore_stream_positions(state, &mut restored.unreadable)?;
         self.restore_groups(state, &mut restored.unreadable)?;
-        self.restore_floors(state, &mut restored.unreadable)?;
+        self.restore_stream_pins(state, &mut restored.unreadable)?;
         self.restore_sessions(install, state, &mut restored, clocks)?;
         self.replicas.restore(state, &mut restored.unreadable)?;
         self.restore_clock_steps(state, &mut restored.unreadable)?;
-        self.context.blocks.clock.begin_at(clocks);
+        self.context.blocks.clock.set_baseline(clocks);
         self.restore_losses(state, &mut restored.unreadable)?;
         self.context.blocks.finish_restore();
         Ok(restored)
     }
 
-    fn restore_access(
+    fn restore_access_entries(
         &self,
         state: &StateFile,
         restored: &mut RestoredEntryCounts,
@@ -131,7 +131,7 @@ impl BrokerStorage {
             last = decode_number_key(number)?;
             let message = saved.into_message(clocks)?;
             // A message that no session has is removed from the disk when it is dropped here.
-            message.on_disk.set(last, unsaved.unneeded());
+            message.on_disk.set(last, unsaved.deletable_messages());
             messages.insert(last, Arc::new(message));
             Some(())
         })?;
@@ -160,7 +160,7 @@ impl BrokerStorage {
 
         let last_start = self.unsaved.batches.restore(state, unreadable)?;
         self.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
-        self.restore_shares(state, &messages, unreadable, clocks)?;
+        self.restore_group_backlogs(state, &messages, unreadable, clocks)?;
         drop(messages);
         // To save memory, sessions stay encoded here and are decoded one at a time. Most are packed again once
         // installed.
@@ -176,7 +176,7 @@ impl BrokerStorage {
         for number in sessions.into_iter().rev() {
             let key = number.to_be_bytes();
             let own = runs.from(&key).take_while(|run| run.key.starts_with(&key));
-            let runs: Vec<Option<MessageRun>> = own.map(|run| self.read_run(run.value)).collect();
+            let runs: Vec<Option<MessageRun>> = own.map(|run| self.decode_paged_run(run.value)).collect();
             restored.unreadable += runs.iter().filter(|run| run.is_none()).count();
             let (messages, runs) =
                 (queued.remove(&number).unwrap_or_default(), runs.into_iter().flatten().collect());

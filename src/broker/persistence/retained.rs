@@ -49,7 +49,7 @@ impl UnsavedRetainedLock {
         self.0.lock().changed.len()
     }
 
-    fn note(&self, topic: &[u8], change: Option<UnsavedRetainedValue>) {
+    fn note_topic_change(&self, topic: &[u8], change: Option<UnsavedRetainedValue>) {
         let may_wait = matches!(&change, Some(UnsavedRetainedValue::Message(it)) if summary(it).is_some_and(|it| it.qos == QoS::AtMostOnce));
         let pending = &mut *self.0.lock();
         match change {
@@ -66,7 +66,7 @@ impl UnsavedRetainedLock {
 
 impl BrokerStorage {
     /// Sets how long retained messages with QoS 0 may wait for the disk. Those that wait now go with the next batch.
-    pub fn let_qos0_wait(&self, time: Duration) {
+    pub fn set_qos0_retained_save_delay(&self, time: Duration) {
         let mut pending = self.unsaved.retained.0.lock();
         (pending.qos0_wait, pending.due) = (time, pending.due.map(|_| clock::process_base_instant()));
     }
@@ -77,25 +77,25 @@ impl BrokerStorage {
             let change = entry.value().map_or(UnsavedRetainedValue::Cleared(entry.stamp()), |_| {
                 UnsavedRetainedValue::Message(entry.clone())
             });
-            self.unsaved.retained.note(entry.key(), Some(change));
+            self.unsaved.retained.note_topic_change(entry.key(), Some(change));
             self.context.activity.note();
         }
     }
 
     /// Notes that a topic has no retained message any more. `stamp` is that of its tombstone.
-    pub(in crate::broker) fn note_cleared(&self, topic: &[u8], stamp: Option<Stamp>) {
+    pub(in crate::broker) fn note_retained_cleared(&self, topic: &[u8], stamp: Option<Stamp>) {
         if self.unsaved.has_disk.load(Ordering::Relaxed) {
-            self.unsaved.retained.note(topic, stamp.map(UnsavedRetainedValue::Cleared));
+            self.unsaved.retained.note_topic_change(topic, stamp.map(UnsavedRetainedValue::Cleared));
             self.context.activity.note();
         }
     }
 
     /// Adds the changed retained messages to `changes`, if it is time to write them.
-    pub(super) fn take_retained(&self, changes: &mut StoreChanges, now: Instant) {
+    pub(super) fn collect_retained_changes(&self, changes: &mut StoreChanges, now: Instant) {
         let changed = {
             let mut pending = self.unsaved.retained.0.lock();
             let Some(_) = pending.due.take_if(|due| *due <= now) else { return };
-            self.unsaved.begin(pending.changed.len());
+            self.unsaved.count_as_being_written(pending.changed.len());
             std::mem::take(&mut pending.changed)
         };
         let write = |change| match change {
@@ -119,7 +119,9 @@ impl BrokerStorage {
         let cleared: Vec<_> = pending.cleared.iter().cloned().collect();
         drop(pending);
         for topic in cleared {
-            cluster.sets.if_retained_is_unknown(&topic, || self.unsaved.retained.note(&topic, None));
+            cluster
+                .sets
+                .if_retained_is_unknown(&topic, || self.unsaved.retained.note_topic_change(&topic, None));
         }
     }
 
@@ -138,7 +140,7 @@ impl BrokerStorage {
         // A restored tombstone gets its full lifetime again. So tombstones much older than the newest entry are not
         // restored.
         let newest_ms = stored.iter().map(|(.., stamp)| stamp.ms()).max().unwrap_or_default();
-        let oldest_ms = newest_ms.saturating_sub(cluster.sets.longest_absence().as_millis() as u64);
+        let oldest_ms = newest_ms.saturating_sub(cluster.sets.retained_tombstone_ttl().as_millis() as u64);
         let kept = stored.iter().filter(|(_, value, stamp)| !value.is_empty() || stamp.ms() >= oldest_ms);
         cluster.sets.restore_retained(
             kept.map(|(topic, value, stamp)| {

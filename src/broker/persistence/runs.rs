@@ -17,7 +17,7 @@ const CLOCK_STEPS_TABLE: StoreTable = StoreTable("clock_steps");
 impl BrokerStorage {
     /// Adds a backlog's new and removed runs (paged-out ranges of messages) to `changes`. A key is the backlog's name,
     /// followed by the number of the run's first message.
-    pub(super) fn put_runs(
+    pub(super) fn put_paged_run_changes(
         &self,
         changes: &mut StoreChanges,
         (table, name): (StoreTable, &[u8]),
@@ -36,19 +36,19 @@ impl BrokerStorage {
     }
 
     /// Decodes a run (a paged-out range of messages), and links it to the blocks that hold the message bodies.
-    pub(super) fn read_run(&self, bytes: &[u8]) -> Option<MessageRun> {
+    pub(super) fn decode_paged_run(&self, bytes: &[u8]) -> Option<MessageRun> {
         postcard::from_bytes::<MessageRun>(bytes).ok()?.link(&self.context.blocks)
     }
 
     /// Applies backpressure: if the disk is congested, the current publisher is acknowledged only after the next save.
     #[cold]
-    pub(in crate::broker) fn wait_if_congested(&self, batch: &mut FlushAndMetricsBatch) {
+    pub(in crate::broker) fn delay_ack_if_disk_congested(&self, batch: &mut FlushAndMetricsBatch) {
         if self.context.blocks.is_congested() {
             batch.note_change(&self.gate, true);
         }
     }
 
-    pub(super) fn take_losses(&self, changes: &mut StoreChanges) {
+    pub(super) fn collect_loss_report_changes(&self, changes: &mut StoreChanges) {
         let losses = self
             .context
             .blocks
@@ -60,7 +60,7 @@ impl BrokerStorage {
             .for_each(|it| changes.set(UNSEEN_LOSSES_TABLE, &[], (it.messages > 0).then(|| write(&it))));
     }
 
-    pub(super) fn take_clock_steps(&self, changes: &mut StoreChanges) {
+    pub(super) fn collect_clock_step_changes(&self, changes: &mut StoreChanges) {
         let steps = self
             .context
             .blocks

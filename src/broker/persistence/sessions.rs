@@ -94,7 +94,7 @@ impl UnsavedSessions {
             Some(known) => known,
             None => (self.sessions.fetch_add(1, Ordering::Relaxed) + 1, SavedSessionState::default()),
         };
-        Box::new(sleepers.tie(Arc::downgrade(client), number, messages, self.series()))
+        Box::new(sleepers.tie(Arc::downgrade(client), number, messages, self.replica_generation()))
     }
 
     /// Notes that a new keeper has none of the sessions and messages.
@@ -103,7 +103,7 @@ impl UnsavedSessions {
     }
 
     /// Returns the number of this node's current replica, which grows whenever a full sync to a keeper begins.
-    pub(super) fn series(&self) -> u64 {
+    pub(super) fn replica_generation(&self) -> u64 {
         self.series.load(Ordering::Relaxed)
     }
 
@@ -123,13 +123,13 @@ impl UnsavedSessions {
         self.messages.fetch_max(message, Ordering::Relaxed);
     }
 
-    pub(super) fn unneeded(&self) -> &DeletableMessages {
+    pub(super) fn deletable_messages(&self) -> &DeletableMessages {
         &self.unneeded
     }
 
     /// Encodes a session's reference to a queued message, as a value in [`SESSION_QUEUE_ENTRIES_TABLE`]. Adds the message itself to
     /// `changes` if it is not saved yet.
-    fn write_queued(
+    fn encode_queue_entry(
         &self,
         changes: &mut StoreChanges,
         queued: &QueuedMessage,
@@ -151,7 +151,7 @@ impl UnsavedSessions {
     ) {
         let mut progress = new.progress.map(|progress| write(&progress));
         for message in &new.messages {
-            let (queued, progress) = (&self.write_queued(changes, message, clocks), progress.take());
+            let (queued, progress) = (&self.encode_queue_entry(changes, message, clocks), progress.take());
             self.bundles.lock().add(BundledOfflineMessage {
                 session,
                 number: message.saved,
@@ -174,7 +174,7 @@ impl UnsavedSessions {
             message.on_disk.set(number, &self.unneeded);
             number
         });
-        if !message.on_disk.note_replicated(self.series()) || known.is_none() {
+        if !message.on_disk.note_replicated(self.replica_generation()) || known.is_none() {
             changes.put(SESSION_MESSAGES_TABLE, &number.to_be_bytes(), SavedMessage::write(message, clocks));
         }
         number
@@ -183,7 +183,7 @@ impl UnsavedSessions {
 
 impl BrokerStorage {
     /// Marks the session of `client` to be saved, if it is persistent. `state` is the client's locked state.
-    pub(in crate::broker) fn keep_stored(&self, client: &Arc<Client>, state: &mut ClientState) {
+    pub(in crate::broker) fn mark_session_for_saving(&self, client: &Arc<Client>, state: &mut ClientState) {
         self.track_for_saving(client, state);
         state.note_record_unsaved();
     }
@@ -200,9 +200,9 @@ impl BrokerStorage {
     }
 
     /// Starts to track a session for saving: all of a persistent session, otherwise only its will. Unlike
-    /// [`BrokerStorage::keep_stored`], does not mark it as changed.
+    /// [`BrokerStorage::mark_session_for_saving`], does not mark it as changed.
     pub(in crate::broker) fn track_for_saving(&self, client: &Arc<Client>, state: &mut ClientState) {
-        let is_will_only = state.record.expiry.is_zero() || !self.unsaved.is_on();
+        let is_will_only = state.record.expiry.is_zero() || !self.unsaved.is_tracking_enabled();
         // Switch from saving parts of the session to saving all of it. It may have become persistent, or have got a
         // group's message while it was still moving here.
         if let Some(former) =
@@ -210,7 +210,7 @@ impl BrokerStorage {
         {
             self.unsaved.sessions.note_will_obsolete(former.number);
         }
-        if self.unsaved.notes_wills()
+        if self.unsaved.tracks_wills()
             && state.save_state.is_none()
             && (!is_will_only || state.record.will.is_some())
         {
@@ -224,7 +224,7 @@ impl BrokerStorage {
     /// persistent.
     #[inline]
     pub(in crate::broker) fn track_group_member(&self, client: &Arc<Client>, state: &mut ClientState) {
-        if self.unsaved.is_on() && state.save_state_for(true).is_none() {
+        if self.unsaved.is_tracking_enabled() && state.save_state_for(true).is_none() {
             let tie = || self.unsaved.sessions.tie(client, &self.sleepers, None);
             state.save_state.get_or_insert_with(tie).parts = StoredSessionParts::Jobs;
         }
@@ -252,16 +252,18 @@ impl BrokerStorage {
             put_will(will, None, changes);
         }
         let cluster = self.context.cluster();
-        let mut settled = cluster.map(|cluster| cluster.streams.settled_positions()).unwrap_or_default();
+        let mut settled =
+            cluster.map(|cluster| cluster.streams.acked_or_stored_positions()).unwrap_or_default();
         let mut collect = || {
-            let has_messages = self.gate.take_wants_messages();
+            let has_messages = self.gate.take_message_save_request();
             let turns = has_messages.then(|| self.gate.take_turns().collect::<Vec<_>>());
             let changed = {
                 let mut changed = unsaved.changed.lock();
-                self.unsaved.begin(changed.len());
+                self.unsaved.count_as_being_written(changed.len());
                 std::mem::take(&mut *changed)
             };
-            let how = SaveBatchParameters { batch, series: unsaved.series(), has_messages, clocks };
+            let how =
+                SaveBatchParameters { batch, series: unsaved.replica_generation(), has_messages, clocks };
             let all = changed.into_iter().chain(full_sync.take_next());
             let compared = all.filter_map(|client| Some((compare(&client, how, &self.context)?, client)));
             (turns, compared.collect::<Vec<_>>())
@@ -269,7 +271,7 @@ impl BrokerStorage {
         let (positions, (turns, changed)) = match cluster {
             // Pause the incoming streams, so that the batch has a forwarded message both in its sessions and in the
             // stream's position, or in neither.
-            Some(cluster) => cluster.streams.hold_streams(collect),
+            Some(cluster) => cluster.streams.with_deliveries_paused(collect),
             None => (BTreeMap::new(), collect()),
         };
         drop(atomic);
@@ -316,10 +318,10 @@ impl BrokerStorage {
             }
             SessionChange::Unstored { will, jobs } => {
                 will.into_iter().for_each(|will| put_will(session, will, changes));
-                return self.put_jobs(jobs, changes, clocks);
+                return self.put_member_messages(jobs, changes, clocks);
             }
             SessionChange::Ended(messages, jobs) => {
-                self.put_jobs(jobs, changes, clocks);
+                self.put_member_messages(jobs, changes, clocks);
                 changes.remove(SESSION_HEADERS_TABLE, &session.to_be_bytes());
                 changes.remove(SESSION_DELIVERY_PROGRESS_TABLE, &session.to_be_bytes());
                 messages.numbers().for_each(|number| {
@@ -336,7 +338,8 @@ impl BrokerStorage {
             }
         };
         if let Some(mut record) = record {
-            let claim = self.context.cluster().map(|cluster| cluster.sets.discards_below(client.id()));
+            let claim =
+                self.context.cluster().map(|cluster| cluster.sets.sessions_discarded_below(client.id()));
             record.0.discard_below = claim.unwrap_or_default().0;
             record.0.exclusive = self.routing.exclusive_of(client);
             changes.put(SESSION_HEADERS_TABLE, &session.to_be_bytes(), write(&record));
@@ -345,10 +348,10 @@ impl BrokerStorage {
             changes.remove(SESSION_QUEUE_ENTRIES_TABLE, &session_queue_entry_key(session, number));
         }
         for (number, queued) in added {
-            let value = self.unsaved.sessions.write_queued(changes, &queued, clocks);
+            let value = self.unsaved.sessions.encode_queue_entry(changes, &queued, clocks);
             changes.put(SESSION_QUEUE_ENTRIES_TABLE, &session_queue_entry_key(session, number), value);
         }
-        self.put_runs(changes, (PAGED_SESSION_MESSAGES_TABLE, &session.to_be_bytes()), runs);
+        self.put_paged_run_changes(changes, (PAGED_SESSION_MESSAGES_TABLE, &session.to_be_bytes()), runs);
         if let Some(progress) = progress {
             changes.put(
                 SESSION_DELIVERY_PROGRESS_TABLE,
@@ -389,19 +392,19 @@ fn compare(
     context: &BrokerContext,
 ) -> Option<(u64, SessionChange)> {
     let SaveBatchParameters { batch, series, has_messages, clocks } = how;
-    let mut state = match client.lock_without_waking() {
+    let mut state = match client.lock_without_unpacking() {
         Ok(state) => state,
         Err(mut guard) => match has_messages.then(|| guard.sleeper().save_new(series)).flatten() {
             Some((session, new)) => return Some((session, SessionChange::Asleep(new))),
             None => guard.wake(),
         },
     };
-    let has_burst = has_messages && state.session.has_burst_to_seal(&context.blocks);
+    let has_burst = has_messages && state.session.has_burst_to_store_as_block(&context.blocks);
     if has_burst || has_messages && state.is_awaited() && state.session.has_run_to_seal(&context.blocks) {
         // This batch saves the new messages anyway. Set the flag first, so that paging them out does not request
         // another such batch.
         state.save_state.as_mut()?.needs_messages = true;
-        state.note_stored_form();
+        state.note_unsaved_internal_change();
         if has_burst {
             context.seal(0, &mut state);
         }
@@ -417,7 +420,7 @@ fn compare(
     if !has_messages
         && (needs_messages || saving.replicated != series || !state.session.may_save_without_new())
     {
-        saving.note_with_messages();
+        saving.note_change_and_save_messages();
         state.save_state = Some(saving);
         return None;
     }
@@ -437,7 +440,7 @@ fn compare(
         saving.note();
     }
     let sends_unsaved = state.attachment.is_some() && !saving.gate.waits_for_disk();
-    let reserves_ids = sends_unsaved || state.session.skips_ids();
+    let reserves_ids = sends_unsaved || state.session.has_packet_id_skip_pending();
     let ClientState { session: messages, record, .. } = &mut *state;
     let begins_series = has_messages && record.lineage.advance(messages);
     let mut difference = match has_messages {
@@ -445,15 +448,18 @@ fn compare(
         false => messages.save_numbered(&mut saving.messages),
     };
     match saving.messages.progress().filter(|_| sends_unsaved).map(SessionDeliveryProgress::next_id) {
-        Some(next) => {
-            saving.ahead.get_or_insert_default().ids.handle_collected(batch, next, saving.gate.safe())
-        }
+        Some(next) => saving.ahead.get_or_insert_default().ids.handle_save_started(
+            batch,
+            next,
+            saving.gate.last_durable_batch(),
+        ),
         None => saving.ahead = None,
     }
     let ancestry = record.lineage.ancestry.allocate();
     ancestry.version.rank.changes +=
         u64::from(ancestry.is_served && (saving.is_record_changed || difference.progress.is_some()));
-    let is_on_disk = client.is_asleep() && !needs_messages && !begins_series && difference.progress.is_none();
+    let is_on_disk =
+        client.is_packed_offline() && !needs_messages && !begins_series && difference.progress.is_none();
     if is_complete {
         let whole = messages.saved(&saving.messages);
         (difference.progress, difference.added, difference.runs.added) =
@@ -466,8 +472,8 @@ fn compare(
     let version = if difference.progress.is_some() { ancestry.version.clone() } else { SessionVersion::NONE };
     let record = is_record_changed.then(|| {
         let head = SessionSnapshotHeader {
-            ends_ms: state.record.timers.expiry.map(|timer| clocks.to_wall_ms(timer.at())),
-            will_due_ms: state.will_due().map(|due| clocks.to_wall_ms(due)),
+            ends_ms: state.record.timers.expiry.map(|timer| clocks.to_future_wall_ms(timer.at())),
+            will_due_ms: state.will_due().map(|due| clocks.to_future_wall_ms(due)),
             ..state.head(client, clocks.now)
         };
         Box::new((head, state.record.lineage.ancestry.notes.clone()))

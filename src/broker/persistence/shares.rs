@@ -68,7 +68,7 @@ pub(super) struct StoredGroupBacklogs(
 
 impl GroupMessagesHeldByOrigins {
     /// Returns the sorted backlog positions of the messages from `origins`, which have given them to other members.
-    fn of(&self, origins: &[u64]) -> Vec<RangeInclusive<u64>> {
+    fn positions_from_origins(&self, origins: &[u64]) -> Vec<RangeInclusive<u64>> {
         let theirs = self.0.iter().filter(|(_, origin)| origins.contains(origin));
         let mut places: Vec<_> = theirs.map(|(place, _)| *place..=*place).collect();
         places.sort_by_key(|range| *range.start());
@@ -83,10 +83,11 @@ pub(super) fn take_unsaved_group_messages(
     context: &BrokerContext,
 ) -> Vec<NonPersistentMemberMessage> {
     let Some(cluster) = context.cluster() else { return Vec::new() };
-    let jobs = session.new_shared(saved).filter_map(|queued| {
+    let jobs = session.new_shared_messages(saved).filter_map(|queued| {
         let token = queued.token.as_mut()?;
         let job = token.job(|share| cluster.shared.with_backlogs(|it| it.reserve(share)));
-        let (number, key) = (job.on_disk.number()?, GroupMemberSelector::key_of(queued.message.topic()));
+        let (number, key) =
+            (job.on_disk.number()?, GroupMemberSelector::affinity_key_of(queued.message.topic()));
         let entry = GroupBacklogEntry::new(queued.message.clone(), key, job.place);
         let kept = SharedMessage { share: token.share().clone(), entry };
         Some(NonPersistentMemberMessage { number, kept, origin: token.origin().map(origin_id_of) })
@@ -122,7 +123,7 @@ impl StoredGroupBacklogs {
     }
 
     /// Returns the backlog positions of all messages of all groups, as sorted ranges.
-    pub fn places(&self) -> Vec<RangeInclusive<u64>> {
+    pub fn backlog_position_ranges(&self) -> Vec<RangeInclusive<u64>> {
         let of_run = |run: &MessageRun| match run.last() - run.first() < run.count() as u64 {
             true => vec![run.first()..=run.last()],
             false => run.stubs().iter().map(|stub| stub.number..=stub.number).collect(),
@@ -139,8 +140,8 @@ impl StoredGroupBacklogs {
     }
 
     /// Removes the jobs that these origins have given to other members.
-    pub fn drop_jobs_of(&mut self, origins: &[u64]) {
-        for place in self.1.of(origins) {
+    pub fn drop_reassigned_by_origins(&mut self, origins: &[u64]) {
+        for place in self.1.positions_from_origins(origins) {
             self.0.values_mut().for_each(|group| drop(group.loose.remove(place.start())));
         }
     }
@@ -157,7 +158,7 @@ impl StoredGroupBacklogs {
             let share = Arc::new(share);
             cluster.shared.with_backlogs(|waiting| {
                 add(waiting, &BacklogKey::from_stored(share.clone()), group);
-                waiting.await_member(&share, now + cluster.context.forget_after());
+                waiting.keep_for_member_until(&share, now + cluster.context.silent_member_route_expiry());
             });
         }
     }
@@ -167,8 +168,10 @@ impl BrokerStorage {
     /// Drops the restored messages of shared subscriptions that came from `origins`. Those nodes saw this node go down,
     /// and have given the messages to other members.
     pub(crate) fn drop_restored_shares(&self, origins: &[u64]) {
-        let jobs = std::mem::take(&mut *self.unsaved.restored_jobs.lock()).of(origins);
-        self.context.cluster().inspect(|it| it.shared.with_backlogs(|it| it.remove_places(&jobs, |_| false)));
+        let jobs = std::mem::take(&mut *self.unsaved.restored_jobs.lock()).positions_from_origins(origins);
+        self.context
+            .cluster()
+            .inspect(|it| it.shared.with_backlogs(|it| it.remove_position_ranges(&jobs, |_| false)));
         for RestoredGroupMessages { client, messages } in
             std::mem::take(&mut *self.unsaved.restored_shares.lock())
         {
@@ -178,14 +181,14 @@ impl BrokerStorage {
             let mut state = client.lock();
             // Skip a session that was used or merged since the restore: after a merge, the numbers may name other
             // messages.
-            if state.record.lineage.ancestry.is_as_restored() {
-                state.session.remove_numbers(&numbers.collect::<Vec<_>>());
+            if state.record.lineage.ancestry.is_untouched_since_restore() {
+                state.session.remove_queued_by_number(&numbers.collect::<Vec<_>>());
                 state.note_unsaved();
             }
         }
     }
 
-    pub(super) fn take_shares(
+    pub(super) fn collect_group_backlog_changes(
         &self,
         cluster: &Cluster,
         with_awaited_jobs: bool,
@@ -193,35 +196,36 @@ impl BrokerStorage {
         clocks: InstantWallConverter,
     ) {
         let save = |change: BacklogChange<'_>| {
-            self.unsaved.begin(1);
+            self.unsaved.count_as_being_written(1);
             match change {
                 BacklogChange::Message(number, None) => {
                     changes.remove(GROUP_MESSAGES_TABLE, &number.to_be_bytes())
                 }
                 BacklogChange::Message(number, Some(kept)) => {
-                    self.put_share((number, kept, None), changes, clocks)
+                    self.put_group_message((number, kept, None), changes, clocks)
                 }
                 BacklogChange::Runs(share, runs) => {
-                    self.put_runs(changes, (PAGED_GROUP_MESSAGES_TABLE, &write(share)), runs)
+                    self.put_paged_run_changes(changes, (PAGED_GROUP_MESSAGES_TABLE, &write(share)), runs)
                 }
             }
         };
         cluster.shared.with_backlogs(|waiting| {
-            waiting.note_fresh_jobs(with_awaited_jobs);
+            waiting.add_new_jobs_to_batch(with_awaited_jobs);
             waiting.save(save);
         });
     }
 
-    pub(super) fn put_jobs(
+    pub(super) fn put_member_messages(
         &self,
         jobs: Vec<NonPersistentMemberMessage>,
         changes: &mut StoreChanges,
         clocks: InstantWallConverter,
     ) {
-        jobs.iter().for_each(|job| self.put_share((job.number, &job.kept, job.origin), changes, clocks));
+        jobs.iter()
+            .for_each(|job| self.put_group_message((job.number, &job.kept, job.origin), changes, clocks));
     }
 
-    fn put_share(
+    fn put_group_message(
         &self,
         (number, SharedMessage { share, entry }, origin): (u64, &SharedMessage, Option<u64>),
         changes: &mut StoreChanges,
@@ -234,7 +238,7 @@ impl BrokerStorage {
     }
 
     /// Restores the messages that wait for members of shared subscriptions.
-    pub(super) fn restore_shares(
+    pub(super) fn restore_group_backlogs(
         &self,
         state: &StateFile,
         messages: &HashMap<u64, Arc<Message>>,
@@ -249,7 +253,7 @@ impl BrokerStorage {
             Some(())
         })?;
         for_each_raw(state, PAGED_GROUP_MESSAGES_TABLE, unreadable, |key, value| {
-            groups.add_run(key, self.read_run(value)?)
+            groups.add_run(key, self.decode_paged_run(value)?)
         })?;
         *self.unsaved.restored_jobs.lock() = std::mem::take(&mut groups.1);
         groups.install(cluster, NamedBacklogs::restore, clocks.now);

@@ -16,7 +16,7 @@ const UNSAVED_SESSIONS_PER_YIELD: usize = 256;
 
 impl BrokerStorage {
     /// Adds the new messages of packed offline sessions to `changes`. Pass `changes` to [`BrokerStorage::take_unsaved`] next.
-    pub async fn bundle_sleepers(&self, changes: &mut StoreChanges) {
+    pub async fn bundle_offline_messages(&self, changes: &mut StoreChanges) {
         if self.sleepers.counts().loose_bytes == 0 {
             return;
         }
@@ -27,13 +27,13 @@ impl BrokerStorage {
         // Bound the loop, because publishers may mark sessions as changed as fast as it handles them.
         for _ in 0..=self.sessions.registry().len() / UNSAVED_SESSIONS_PER_YIELD {
             let clocks = InstantWallConverter::read();
-            for client in self.take_sleepers(&mut passed) {
+            for client in self.take_changed_offline_sessions(&mut passed) {
                 let new = client
-                    .lock_without_waking()
+                    .lock_without_unpacking()
                     .err()
-                    .and_then(|mut it| it.sleeper().save_new(unsaved.series()));
+                    .and_then(|mut it| it.sleeper().save_new(unsaved.replica_generation()));
                 if let Some((session, new)) = new {
-                    self.gate.want_messages();
+                    self.gate.request_message_save();
                     unsaved.add_to_bundle(changes, session, new, clocks);
                 } else {
                     let mut changed = unsaved.changed.lock();
@@ -52,16 +52,16 @@ impl BrokerStorage {
 
     /// Takes up to `UNSAVED_SESSIONS_PER_YIELD` packed offline sessions from the list of changed sessions. `passed` counts the sessions at
     /// the front of the list that are left for the ordinary collection.
-    fn take_sleepers(&self, passed: &mut usize) -> Vec<Arc<Client>> {
+    fn take_changed_offline_sessions(&self, passed: &mut usize) -> Vec<Arc<Client>> {
         let (mut changed, mut sleepers) = (self.unsaved.sessions.changed.lock(), Vec::new());
         debug_assert!(*passed <= changed.len(), "skipped sessions have left the list of changed ones");
         for _ in 0..UNSAVED_SESSIONS_PER_YIELD.min(changed.len() - *passed) {
-            match changed[*passed].is_asleep() {
+            match changed[*passed].is_packed_offline() {
                 true => sleepers.push(changed.swap_remove(*passed)),
                 false => *passed += 1,
             }
         }
-        self.unsaved.begin(sleepers.len());
+        self.unsaved.count_as_being_written(sleepers.len());
         sleepers
     }
 }

@@ -49,7 +49,7 @@ struct OrphanedWill {
 
 impl SavedWill {
     pub(super) fn of(client: &Client, state: &ClientState, now: Instant) -> Option<SavedWill> {
-        let will = state.portable_will(now)?;
+        let will = state.will_snapshot(now)?;
         Some(SavedWill { client: client.id().to_owned(), claim: client.last_claim().0, will })
     }
 

@@ -30,7 +30,7 @@ impl HubBoundTopics {
         self.is_on.load(Ordering::Relaxed)
     }
 
-    pub(super) fn concern(&self, topic: Topic<'_>) -> bool {
+    pub(super) fn include_topic(&self, topic: Topic<'_>) -> bool {
         self.is_on() && self.filters.read().iter().any(|filter| filter.matches(topic))
     }
 }

@@ -61,7 +61,7 @@ impl PublishPipeline {
         let mut message = self.delivery.deliver(application, publish, matches, batch);
         if batch.has_sealed {
             batch.has_sealed = false;
-            self.storage.wait_if_congested(batch);
+            self.storage.delay_ack_if_disk_congested(batch);
         }
         let mut shares = None;
         if !matches.groups.is_empty() {
@@ -88,7 +88,7 @@ impl PublishPipeline {
             destinations.retain(|(peer, shares)| peer.is_near() || shares.is_some());
         }
         if keeps_own {
-            cluster.streams.add_own_stream(&mut destinations);
+            cluster.streams.add_self_as_destination(&mut destinations);
         }
         if application.qos == QoS::AtMostOnce {
             cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);
@@ -107,19 +107,19 @@ impl PublishPipeline {
             let publication = publication.unwrap_or_else(|| cluster.streams.next_publication(retained));
             let stored_for = match publisher.zip(slot) {
                 Some((publisher, slot)) if application.qos == QoS::ExactlyOnce && retained.is_none() => {
-                    publisher.store_with_identifier(slot, &destinations)
+                    publisher.save_qos2_packet_id(slot, &destinations)
                 }
                 _ => None,
             };
             if cluster.streams.forward(destinations, publication, message, receipt, batch.now) {
-                self.storage.gate.wake_writer();
+                self.storage.gate.request_save_now();
             }
             if let Some(peers) = stored_for {
                 peers.iter().for_each(|peer| cluster.streams.store_unaccepted(peer));
             }
         }
         if let Some((retained, receipt)) = retained.zip(receipt()) {
-            cluster.sets.when_retained(retained, receipt, batch.now);
+            cluster.sets.confirm_when_retained_replicated(retained, receipt, batch.now);
         }
         if let Some(publisher) = publisher {
             batch.touch(publisher.client);
@@ -139,7 +139,7 @@ pub(crate) fn acknowledge(
     if let Some(publisher) = publisher {
         let mut state = publisher.client.lock();
         publisher.acknowledge(&mut state, qos, reason, 0, batch);
-        batch.touch_locked(publisher.client, &mut state);
+        batch.mark_for_flush_locked(publisher.client, &mut state);
     }
 }
 
@@ -191,11 +191,11 @@ impl PublisherAwaitingAck<'_> {
             batch.note_unsaved(state);
         }
         batch.withhold(self.client, state);
-        let turn = batch.turn_without_waiter();
+        let turn = batch.burst_without_waiter();
         let pending = pending + u32::from(turn.is_some());
         let slot = match state.epoch == self.epoch {
             true => state.session.acknowledge(owed, pending),
-            false => state.session.acknowledge_former(owed, pending),
+            false => state.session.ack_from_earlier_connection(owed, pending),
         };
         if let (Some(turn), Some(slot)) = (turn, slot) {
             turn.set_waiter(SenderAwaitingAck::Publisher(self.client.clone(), slot));
@@ -207,7 +207,7 @@ impl PublisherAwaitingAck<'_> {
     /// the peers whose forwarded messages must be saved with it. Returns `None` if the session is not saved, or if the
     /// publish is forwarded to a group: such forwards are not stored.
     #[cold]
-    fn store_with_identifier(
+    fn save_qos2_packet_id(
         &self,
         slot: AckSlot,
         destinations: &[(Arc<Peer>, Option<Box<ForwardTargetGroups>>)],

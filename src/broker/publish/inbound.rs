@@ -37,12 +37,12 @@ impl InboundForwardHandler for ForwardedPublishReceiver {
         let Some(publishing) = self.publishing.upgrade() else { return true };
         let retained = retained.map(|stamp| {
             let [own, others] = publishing.retained.publishes();
-            publishing.retained.retain_ahead(application, stamp, self.batch.now);
+            publishing.retained.retain_before_replication(application, stamp, self.batch.now);
             (stamp, [own, others + 1])
         });
         self.batch.sequence = addressees.sequence;
         let matches = self.matches.look_up(&publishing.router, application.topic);
-        let traced = publishing.context.tracer.is_on_topics().then(|| {
+        let traced = publishing.context.tracer.is_tracing_topics().then(|| {
             publishing.context.trace_forwarded(
                 application,
                 self.origin.incarnation_id().name.as_str(),
@@ -53,11 +53,11 @@ impl InboundForwardHandler for ForwardedPublishReceiver {
             publishing.delivery.deliver(application, Some(publish), matches, &mut self.batch);
         }
         if let Some((stamp, _)) = retained.filter(|(_, counts)| *counts != publishing.retained.publishes()) {
-            publishing.retained.handle_race(application, stamp, self.batch.now);
+            publishing.retained.handle_concurrent_publish(application, stamp, self.batch.now);
         }
         let mut stays = true;
         for share in addressees.shares {
-            stays &= publishing.shares.deliver_share(
+            stays &= publishing.shares.deliver_forwarded_to_member(
                 application,
                 publish,
                 matches,
@@ -77,7 +77,7 @@ impl InboundForwardHandler for ForwardedPublishReceiver {
     }
 
     fn hold_receipt(&mut self, receipt: &mut dyn FnMut() -> Receipt) {
-        if let Some(turn) = self.batch.turn_without_waiter() {
+        if let Some(turn) = self.batch.burst_without_waiter() {
             turn.set_waiter(SenderAwaitingAck::Origin(receipt()));
         }
     }
@@ -90,7 +90,7 @@ impl InboundForwardHandler for ForwardedPublishReceiver {
         self.batch.end_turn();
     }
 
-    fn expect_late(&mut self) {
+    fn begin_delayed_burst(&mut self) {
         self.batch.notes_crowd = true;
     }
 
@@ -120,7 +120,7 @@ impl ForwardedPublishReceiver {
             publishing,
             origin,
             matches: MatchCache::new(None, MatchCache::<Subscriber>::DEFAULT_CAPACITY_BYTES),
-            batch: FlushAndMetricsBatch::between_turns(clock::now()),
+            batch: FlushAndMetricsBatch::new_inactive(clock::now()),
         }
     }
 }

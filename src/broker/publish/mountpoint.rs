@@ -1,10 +1,10 @@
 //! Topics of clients with a mountpoint. It is put in front of their topics as soon as a packet arrives, and removed
-//! when a message is written for them ([`Session::mount`]). So everything in between knows only whole topics.
+//! when a message is written for them ([`Session::set_mountpoint`]). So everything in between knows only whole topics.
 //!
 //! Topics below `$SYS` are the same for all clients. `$share/GROUP/`, `$exclusive/` and `$delayed/SECONDS/` stay in
 //! front of the mountpoint.
 //!
-//! [`Session::mount`]: crate::session::Session::mount
+//! [`Session::set_mountpoint`]: crate::session::Session::mount
 
 use super::resolved_topic::TopicResolver;
 use crate::broker::naming::SYS_TOPIC_ROOT;

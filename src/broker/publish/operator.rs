@@ -97,7 +97,7 @@ impl PublishPipeline {
 
     /// Publishes the messages of a sink, up to the first that is refused. Each comes with the client and the SQL rules
     /// that caused it. Returns the number published, or 0 unless all of those were acknowledged.
-    pub async fn republish(
+    pub async fn publish_sink_messages(
         &self,
         messages: Vec<&(Message, RowOrigin)>,
     ) -> Result<usize, DetailedPublishError> {
@@ -142,7 +142,7 @@ impl PublishPipeline {
             let mut state = client.lock();
             // With this flag, the task that confirms or stores the publish wakes this one.
             state.throttled = true;
-            match state.session.unacknowledged() == 0 && state.gated.is_none() {
+            match state.session.owed_ack_count() == 0 && state.gated.is_none() {
                 // A write has failed. A client would be disconnected without its acknowledgement.
                 _ if signal.closing().is_some() => Poll::Ready(false),
                 true => Poll::Ready(true),

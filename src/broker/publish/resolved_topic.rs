@@ -60,7 +60,7 @@ impl TopicResolver {
     /// Returns whether Sparkplug births are retained as certificates. An edge node retains them even without
     /// `sparkplug_aware`, because its grant may cover them later.
     #[inline]
-    pub(super) fn keeps_certificates(&self) -> bool {
+    pub(super) fn retains_sparkplug_births(&self) -> bool {
         self.certifies | self.claims.is_on()
     }
 
@@ -73,7 +73,7 @@ impl TopicResolver {
     }
 
     /// Returns the topic of a will without `$delayed/SECONDS/`, and the result of the rewrite rules for that topic.
-    pub(crate) fn rename_will<'a>(
+    pub(crate) fn rewrite_will_topic<'a>(
         &self,
         topic: Topic<'a>,
         names: ClientIdAndUsername<'_>,
@@ -84,7 +84,7 @@ impl TopicResolver {
 
     /// Returns whether a publish needs `resolve_topic` even though an earlier publish to its topic was delivered.
     #[inline]
-    pub(super) fn may_resolve_otherwise(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
+    pub(super) fn must_resolve_again(&self, topic: Topic<'_>, properties: &PropertySet<'_>) -> bool {
         topic.is_system()
             || self.rewrite.concerns_publishes()
             || self.claims.is_on()
@@ -128,7 +128,7 @@ impl TopicResolver {
             && (is_own_bridge_state(topic.as_str(), client.own_id())
                 || is_own_edge_state(topic.as_str(), client.id()));
         let is_certificate =
-            self.keeps_certificates() && destination.as_str().starts_with(SPARKPLUG_CERTIFICATE_PREFIX);
+            self.retains_sparkplug_births() && destination.as_str().starts_with(SPARKPLUG_CERTIFICATE_PREFIX);
         // An edge node may publish Sparkplug certificates: `EdgePublishChecker` has checked the topic against its grant.
         let is_of_edge = resolved.is_none() && edge_name(client.id()).is_some();
         if destination.levels().next() == Some(SYS_TOPIC_ROOT) && !is_own_state

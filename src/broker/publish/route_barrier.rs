@@ -44,13 +44,13 @@ impl RouteBarrier {
 
     /// Returns whether a CONNECT has waited so long that the move of its session has timed out. This matters after the
     /// process was suspended.
-    pub fn has_missed_move(&self, waited: Duration) -> bool {
-        self.context.cluster().is_some_and(|cluster| waited >= cluster.context.move_timeout())
+    pub fn has_session_move_timed_out(&self, waited: Duration) -> bool {
+        self.context.cluster().is_some_and(|cluster| waited >= cluster.context.session_move_timeout())
     }
 
     /// Returns the time for which a CONNECT may wait for its session, if that is longer than `connect_timeout`. A move takes about
     /// eight round trips, and more with lost packets.
-    pub fn connect_patience(&self) -> Duration {
+    pub fn connect_session_move_timeout(&self) -> Duration {
         self.context.cluster().map_or(Duration::ZERO, |cluster| 20 * cluster.context.round_trip())
     }
 

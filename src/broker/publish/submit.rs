@@ -109,12 +109,12 @@ impl PublishPipeline {
         let mut cached = source.cache_position(message.topic);
         let (resolved, time, birth, claimed);
         let (mut message, mut delay) = (message, None);
-        if cached.is_none() || self.topics.may_resolve_otherwise(message.topic, message.properties) {
+        if cached.is_none() || self.topics.must_resolve_again(message.topic, message.properties) {
             std::hint::cold_path();
             resolved = source.resolve(&self.topics, &message).or_else(|reason| {
                 // Authorize first, so that a client without permission does not learn what else is wrong with the
                 // topic.
-                source.check(self, &message)?;
+                source.authorize_and_validate(self, &message)?;
                 Err(PublishRejection::Refused(reason))
             })?;
             if let Some(resolved) = &resolved {
@@ -122,9 +122,10 @@ impl PublishPipeline {
                 cached = source.cache_position(message.topic);
             }
             // Mark a message for the hub with its publisher and time. A delayed one was marked when first submitted.
-            if !matches!(source, PublishSource::Delayed(_)) && self.topics.claims.concern(message.topic) {
+            if !matches!(source, PublishSource::Delayed(_)) && self.topics.claims.include_topic(message.topic)
+            {
                 time = clock::cluster_ms().to_string();
-                birth = self.birth_of(&message);
+                birth = self.sparkplug_birth_to_attach(&message);
                 claimed = with_edge_properties(
                     message.properties,
                     from.map_or("", Client::own_id),
@@ -134,9 +135,9 @@ impl PublishPipeline {
                 message.properties = &claimed;
             }
         }
-        source.check(self, &message)?;
+        source.authorize_and_validate(self, &message)?;
         let mut uncached = None;
-        if publisher.is_some() && (delay.is_some() || self.may_refuse()) {
+        if publisher.is_some() && (delay.is_some() || self.may_lack_capacity()) {
             let matches = source.matches(router, message.topic, cached, &mut uncached);
             self.check_room(message.retain, delay.is_some(), matches)?;
             cached = source.cache_position(message.topic);
@@ -150,15 +151,15 @@ impl PublishPipeline {
             acknowledge(publisher, message.qos, ReasonCode::Success, batch);
             return Ok(!source.matches(router, message.topic, cached, &mut uncached).is_empty());
         }
-        if self.topics.keeps_certificates() {
-            self.certify(&message, batch);
+        if self.topics.retains_sparkplug_births() {
+            self.retain_sparkplug_birth(&message, batch);
         }
         let (mut retained, mut forwards) = (None, 0);
         if message.retain {
             batch.count_change();
             let at = if let PublishSource::Will(_, at) = source { at } else { RetainedWriteOrder::Now };
             // Drop an outdated will: its client has reconnected, and the topic has got a newer retained message since.
-            if matches!(at, RetainedWriteOrder::Before(later) if self.retained.is_since(message.topic, later))
+            if matches!(at, RetainedWriteOrder::Before(later) if self.retained.is_changed_at_or_after(message.topic, later))
             {
                 return Ok(false);
             }
@@ -168,9 +169,11 @@ impl PublishPipeline {
         // The match follows the change of the retained message. So a client that subscribes meanwhile gets the message
         // as a retained or as a live one.
         let matches = source.matches(router, message.topic, cached, &mut uncached);
-        let is_watched = self.context.tracer.is_on_topics() | self.context.top_topics.is_on();
-        let mut traced = if is_watched { self.context.watch_published(&message, from, batch) } else { None };
-        if !matches.rules.is_empty() || self.rules.listen_to(RuleEvent::MessageDropped) && matches.is_empty()
+        let is_watched = self.context.tracer.is_tracing_topics() | self.context.top_topics.is_on();
+        let mut traced =
+            if is_watched { self.context.count_and_trace_publish(&message, from, batch) } else { None };
+        if !matches.rules.is_empty()
+            || self.rules.has_rule_for_event(RuleEvent::MessageDropped) && matches.is_empty()
         {
             self.rules.run_rules(&message, matches, (from, cause), traced.as_mut(), batch);
         }
@@ -183,7 +186,7 @@ impl PublishPipeline {
                 self.delivery.note_withheld(from, message.topic, retained.stamp, batch.now);
             }
             if self.retained.publishes()[1] != forwards {
-                self.retained.handle_race(&message, retained.stamp, batch.now);
+                self.retained.handle_concurrent_publish(&message, retained.stamp, batch.now);
             }
         }
         if let Some(traced) = traced {
@@ -200,14 +203,14 @@ impl PublishPipeline {
         will: PendingWill,
         batch: &mut FlushAndMetricsBatch,
     ) {
-        if self.context.is_will_void(client.id(), client.claim()) {
+        if self.context.has_reconnected_elsewhere(client.id(), client.claim()) {
             return;
         }
         let connected = client.lock().note_will_published(client);
         let place = self
             .context
             .cluster()
-            .map(|cluster| cluster.handovers.place_will(client.id(), connected, batch.now));
+            .map(|cluster| cluster.handovers.will_retain_order(client.id(), connected, batch.now));
         let Some(at) = place.unwrap_or(Some(RetainedWriteOrder::Now)) else { return };
         will.into_message(batch.now).with_application(|application| {
             client.tell(|payload_max| {
@@ -219,7 +222,7 @@ impl PublishPipeline {
     }
 
     /// Publishes a retained message of the broker itself, which all nodes keep.
-    pub fn publish_state(&self, topic: &str, payload: &[u8]) {
+    pub fn publish_retained_broker_state(&self, topic: &str, payload: &[u8]) {
         let (Ok(topic), mut batch) = (Topic::new(topic), FlushAndMetricsBatch::new(clock::now())) else {
             return;
         };
@@ -234,16 +237,19 @@ impl PublishPipeline {
 
     /// Returns the device's last birth, if the message is Sparkplug data that is not yet marked with a birth.
     #[cold]
-    fn birth_of(&self, message: &ApplicationMessage<'_>) -> Option<Arc<sparkplug::SparkplugBirth>> {
+    fn sparkplug_birth_to_attach(
+        &self,
+        message: &ApplicationMessage<'_>,
+    ) -> Option<Arc<sparkplug::SparkplugBirth>> {
         let topic = message.topic.as_str();
         sparkplug::is_data_without_birth_id(topic, &message.properties.user_properties)
-            .then(|| self.rules.last_birth(topic))?
+            .then(|| self.rules.last_sparkplug_birth(topic))?
     }
 
     /// If the message is a Sparkplug birth, retains it under its certificate topic. The certificate has QoS 1, so that
     /// it is saved and replicated at once.
     #[inline(never)]
-    fn certify(&self, message: &ApplicationMessage<'_>, batch: &mut FlushAndMetricsBatch) {
+    fn retain_sparkplug_birth(&self, message: &ApplicationMessage<'_>, batch: &mut FlushAndMetricsBatch) {
         if let Some((topic, true)) = sparkplug::birth_certificate_topic_for(message.topic.as_str())
             && let Ok(topic) = Topic::new(&topic)
         {
@@ -278,8 +284,8 @@ impl PublishPipeline {
 
     /// Returns whether the disk, the backlogs or the buffer for a peer may lack room, so that publishes need a check.
     #[inline(always)]
-    fn may_refuse(&self) -> bool {
-        self.storage.lacks_disk()
+    fn may_lack_capacity(&self) -> bool {
+        self.storage.disk_is_failing_or_full()
             || self.context.blocks.is_full()
             || self
                 .context
@@ -288,17 +294,17 @@ impl PublishPipeline {
     }
 
     /// Returns whether a message would join a backlog of this node.
-    fn would_wait(&self, matches: &MatchedReceivers<Subscriber>) -> bool {
+    fn would_join_backlog(&self, matches: &MatchedReceivers<Subscriber>) -> bool {
         let is_behind = |subscriber: &Subscriber| {
             let state = subscriber.lock();
-            state.attachment.is_none() || state.session.backlog().has_runs()
+            state.attachment.is_none() || state.session.backlog().has_messages_in_blocks()
         };
         let peers = self.context.cluster().map(|cluster| cluster.context.destinations(&matches.peers));
         matches.locals.iter().any(|local| local.qos > QoS::AtMostOnce && is_behind(&local.subscriber))
             || matches.groups.iter().any(|group| {
                 group.connected.is_empty()
                     && (!group.offline.is_empty()
-                        || group.is_queue() && !self.shares.has_connected(&group.share))
+                        || group.is_queue() && !self.shares.has_any_connected_member(&group.share))
             })
             || matches.groups.iter().any(|group| self.shares.has_backlog(&group.share))
             || matches
@@ -306,7 +312,7 @@ impl PublishPipeline {
                 .iter()
                 .flat_map(|rule| &rule.sinks)
                 .any(|keys| self.shares.has_backlog(&keys.rows))
-            || peers.iter().flatten().any(|peer| !peer.is_reached())
+            || peers.iter().flatten().any(|peer| !peer.was_just_reachable())
     }
 
     /// Checks that the node has room to keep a message that it would acknowledge. Otherwise counts it as dropped.
@@ -323,7 +329,7 @@ impl PublishPipeline {
         } else if cluster.is_some_and(|cluster| cluster.streams.refuses(&matches.peers)) {
             ("forward_full", PublishRejection::ForwardFull)
         } else if !is_delayed
-            && (self.context.blocks.is_full() && self.would_wait(matches)
+            && (self.context.blocks.is_full() && self.would_join_backlog(matches)
                 || cluster.is_some_and(|it| it.streams.has_full_peer(&matches.peers)))
         {
             ("backlog_full", PublishRejection::Refused(ReasonCode::QuotaExceeded))
@@ -389,7 +395,7 @@ impl<'a> PublishSource<'a> {
 
     /// Checks that the source may publish to the message's topic, and that a payload marked as text is valid UTF-8.
     #[inline(always)]
-    fn check(
+    fn authorize_and_validate(
         &mut self,
         publishing: &PublishPipeline,
         message: &ApplicationMessage<'_>,

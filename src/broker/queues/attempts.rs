@@ -80,7 +80,7 @@ impl JobAttempts {
     /// Returns the job's message as a worker gets it: a redelivery has `x-delivery-count` instead of the internal
     /// record of failures.
     #[inline]
-    pub fn for_worker(&self, message: Arc<Message>) -> Arc<Message> {
+    pub fn message_with_delivery_count(&self, message: Arc<Message>) -> Arc<Message> {
         match self.deliveries {
             0 => message,
             count => Arc::new(
@@ -118,7 +118,7 @@ impl JobAttempts {
     /// Returns how long a worker has to be silent before it may have this job and others in flight together. That is
     /// zero unless the job is suspected of crashing workers. It doubles with each further connection that is lost with
     /// several jobs in flight.
-    pub fn isolation(&self) -> Duration {
+    pub fn poison_isolation_time(&self) -> Duration {
         match self.breaks < POISON_JOB_DISCONNECT_THRESHOLD {
             true => Duration::ZERO,
             false => self
@@ -130,7 +130,7 @@ impl JobAttempts {
 
     /// Returns the identifier hash of the worker that has last failed the job, if a retry should prefer any other
     /// worker.
-    pub fn avoided(&self) -> Option<u32> {
+    pub fn worker_hash_to_avoid(&self) -> Option<u32> {
         matches!(self.last?, JobFailure::Refused(0x80..) | JobFailure::TooLarge | JobFailure::Overdue)
             .then_some(self.worker)
     }

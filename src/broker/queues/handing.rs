@@ -49,7 +49,7 @@ impl JobQueues {
         if !std::mem::take(&mut queue.are_workers_stale) && is_same {
             return;
         }
-        queue.inbox.crew().for_each(|worker| _ = workers[worker].drains_for.take_if(|it| *it == id));
+        queue.inbox.worker_ids().for_each(|worker| _ = workers[worker].drains_for.take_if(|it| *it == id));
         let key = |it: &WorkerConnection| (Arc::as_ptr(&it.client), it.epoch);
         let known: HashMap<_, _> = workers.iter().map(|(id, worker)| (key(&worker.connection), id)).collect();
         let crew = queue.group.connected.iter().enumerate().filter_map(|(index, member)| {
@@ -60,7 +60,7 @@ impl JobQueues {
             let id = known.get(&(Arc::as_ptr(&client), epoch)).copied().unwrap_or_else(|| {
                 workers.insert(|id| {
                     let (mailbox, name) =
-                        (self.mailbox.clone(), GroupMemberSelector::key_of(client.id()) as u32);
+                        (self.mailbox.clone(), GroupMemberSelector::affinity_key_of(client.id()) as u32);
                     let reporter =
                         Arc::new(JobOutcomeReporter { mailbox, worker: Some(id), me: cluster.context.me() });
                     Worker::new(
@@ -87,8 +87,8 @@ impl JobQueues {
         let (ServedQueue { share, group, inbox, filter, prefix, limits, .. }, now) =
             (&mut table.queues[usize::from(id)], batch.now);
         let named = |job: &JobAwaitingWorker| {
-            let choice = self.choice(job.key, cluster);
-            choice.is_firm().then(|| group.choose_member(choice, &group.connected))
+            let choice = self.worker_selection_params(job.key, cluster);
+            choice.is_pinned_to_one_member().then(|| group.choose_member(choice, &group.connected))
         };
         let send = |to: &mut WorkerConnection,
                     member: usize,
@@ -104,15 +104,16 @@ impl JobQueues {
                 filter,
                 answered: &self.mailbox.wake,
             };
-            let restricted =
-                match self.delivery.check_stored(&to.client, source, to.rights.entry(id).or_default(), topic)
-                {
-                    JobOrRecordAccess::Unknown => return JobSendResult::Blocked,
-                    JobOrRecordAccess::Denied | JobOrRecordAccess::Unanswered => {
-                        return JobSendResult::Denied;
-                    }
-                    access => access == JobOrRecordAccess::ByRules,
-                };
+            let restricted = match self.delivery.check_job_or_record_access(
+                &to.client,
+                source,
+                to.rights.entry(id).or_default(),
+                topic,
+            ) {
+                JobOrRecordAccess::Unknown => return JobSendResult::Blocked,
+                JobOrRecordAccess::Denied | JobOrRecordAccess::Unanswered => return JobSendResult::Denied,
+                access => access == JobOrRecordAccess::ByRules,
+            };
             let token = Arc::new(DeliveryToken::of_copy(share.clone(), to.reporter.clone(), delivery.copy()));
             let sending = self.send(to, MatchOptions { restricted, ..options }, prefix, job, &token, batch);
             if !matches!(sending, JobSendResult::Sent) {
@@ -145,7 +146,14 @@ impl JobQueues {
         let delivered = PublishFrames::with_message(&job.message, batch.now, |frames| {
             let occasion = DeliveryCause::Shared(token, Session::is_ready_for);
             let prefix = if subscription.is_prefixed { prefix } else { "" };
-            self.delivery.deliver_stored(&to.client, state, (subscription, prefix), occasion, frames, batch)
+            self.delivery.deliver_job_or_record(
+                &to.client,
+                state,
+                (subscription, prefix),
+                occasion,
+                frames,
+                batch,
+            )
         });
         match delivered {
             Some(Ok(SessionDeliveryOutcome::Sent)) => JobSendResult::Sent,
@@ -157,15 +165,16 @@ impl JobQueues {
 
     /// Does the periodic work of the workers' node: adjusts windows, enforces `ack_wait`, and asks other nodes to take
     /// jobs that wait too long.
-    pub(super) fn review_workers(&self, table: &mut QueueTable, cluster: &Cluster, now: Instant) {
-        let in_crews: HashSet<WorkerId> = table.queues.iter().flat_map(|queue| queue.inbox.crew()).collect();
+    pub(super) fn tick_workers(&self, table: &mut QueueTable, cluster: &Cluster, now: Instant) {
+        let in_crews: HashSet<WorkerId> =
+            table.queues.iter().flat_map(|queue| queue.inbox.worker_ids()).collect();
         let is_served =
-            |queue: &ServedQueue| queue.inbox.crew().any(|id| table.workers[id].is_answering(now));
+            |queue: &ServedQueue| queue.inbox.worker_ids().any(|id| table.workers[id].is_answering(now));
         let are_served: Vec<bool> = table.queues.iter().map(is_served).collect();
         for id in table.workers.iter().map(|(id, _)| id).collect::<Vec<_>>() {
             let has_relief = table.workers[id].queues().all(|queue| are_served[usize::from(queue)]);
             table.workers[id].handle_tick(has_relief, now);
-            table.end_if_overdue(id, now);
+            table.disconnect_if_ack_overdue(id, now);
             if table.workers[id].load() == 0 && !in_crews.contains(&id) {
                 table.workers.remove(id);
             }
@@ -176,10 +185,11 @@ impl JobQueues {
                 |it| !is_me(it) && cluster.sets.is_gone(it),
                 |it| is_me(it) || cluster.shared.knows(it),
             );
-            if let Some(load) =
-                inbox.poll_question(&table.workers, now).filter(|_| !self.choice(0, cluster).is_firm())
+            if let Some(load) = inbox
+                .poll_question(&table.workers, now)
+                .filter(|_| !self.worker_selection_params(0, cluster).is_pinned_to_one_member())
             {
-                cluster.shared.ask_for_members(&group.share, group.peers(), load);
+                cluster.shared.announce_group_backlog(&group.share, group.peers(), load);
             }
         }
     }
@@ -195,9 +205,9 @@ impl JobQueues {
         let id = self.open(table, &rebalance.share, now).id;
         let inbox = &mut table.queues[usize::from(id)].inbox;
         match rebalance.members {
-            GroupMemberLoad::Available => inbox.handle_available(),
-            theirs if inbox.is_available(theirs, &table.workers, now) => {
-                cluster.shared.tell_load(from, &rebalance.share, GroupMemberLoad::Available);
+            GroupMemberLoad::Available => inbox.handle_free_workers_elsewhere(),
+            theirs if inbox.is_less_loaded_than(theirs, &table.workers, now) => {
+                cluster.shared.send_group_member_load(from, &rebalance.share, GroupMemberLoad::Available);
             }
             _ => {}
         }
@@ -226,7 +236,7 @@ impl QueueTable {
                     let failure = if cluster.replicas.is_stopping() {
                         JobFailure::Interrupted
                     } else {
-                        worker.failure_by_loss()
+                        worker.failure_on_connection_loss()
                     };
                     self.end_worker(id, |_| failure);
                 }
@@ -254,12 +264,12 @@ impl QueueTable {
             queue.are_workers_stale = true;
             queue.inbox.begin_round();
         }
-        self.workers[id].handle_end(failure);
+        self.workers[id].handle_connection_end(failure);
     }
 
     /// Disconnects a worker that has had a job for longer than its queue's `ack_wait`. MQTT has no other way to take a
     /// PUBLISH back.
-    fn end_if_overdue(&mut self, id: WorkerId, now: Instant) {
+    fn disconnect_if_ack_overdue(&mut self, id: WorkerId, now: Instant) {
         let worker = &self.workers[id];
         let overdue = worker.queues().find_map(|queue| {
             let ack_wait = Duration::from_millis(self.queues[usize::from(queue)].limits.ack_wait_ms?);

@@ -73,11 +73,11 @@ impl JobAwaitingWorker {
         since: Instant,
     ) -> JobAwaitingWorker {
         let attempts = JobAttempts::of(&message);
-        let (isolation, avoided) = (attempts.isolation(), attempts.avoided());
+        let (isolation, avoided) = (attempts.poison_isolation_time(), attempts.worker_hash_to_avoid());
         JobAwaitingWorker {
             origin,
             lease,
-            message: attempts.for_worker(message),
+            message: attempts.message_with_delivery_count(message),
             key,
             isolation,
             avoided,
@@ -135,13 +135,13 @@ impl JobInbox {
     pub fn begin_round(&mut self) {
         for lender in &mut self.lenders {
             (lender.round, lender.told) = (lender.round % JobLeaseId::LAST_ROUND + 1, None);
-            lender.tell(0);
+            lender.report_capacity_if_changed(0);
         }
         self.jobs.drain(..).for_each(|job| job.report(SharedDeliveryOutcome::Returned));
     }
 
     /// Gives the waiting jobs back to their origins, because another node has said that it has free workers.
-    pub fn handle_available(&mut self) {
+    pub fn handle_free_workers_elsewhere(&mut self) {
         if !self.jobs.is_empty() {
             self.has_yielded = true;
             self.begin_round();
@@ -225,7 +225,7 @@ impl JobInbox {
                 next += 1;
                 continue;
             };
-            let ((id, index), delivery) = (open[at], workers.next_delivery(queue));
+            let ((id, index), delivery) = (open[at], workers.next_delivery_id(queue));
             let worker = &mut workers[id];
             match send(&mut worker.connection, index, job, delivery) {
                 JobSendResult::Sent => {
@@ -249,7 +249,9 @@ impl JobInbox {
         let takes_jobs = !self.has_yielded && (!open.is_empty() || self.makes_progress(workers, now));
         let room: usize =
             self.crew.iter().filter(|_| takes_jobs).map(|(id, _)| workers[*id].limit(prefetch)).sum();
-        self.lenders.iter_mut().for_each(|lender| lender.tell(u32::try_from(room).unwrap_or(u32::MAX)));
+        self.lenders
+            .iter_mut()
+            .for_each(|lender| lender.report_capacity_if_changed(u32::try_from(room).unwrap_or(u32::MAX)));
     }
 
     fn take(&mut self, at: usize) -> JobAwaitingWorker {
@@ -273,7 +275,12 @@ impl JobInbox {
     }
 
     /// Returns whether this node's workers would take a job sooner than workers with this load.
-    pub fn is_available<C>(&self, theirs: GroupMemberLoad, workers: &Workers<C>, now: Instant) -> bool {
+    pub fn is_less_loaded_than<C>(
+        &self,
+        theirs: GroupMemberLoad,
+        workers: &Workers<C>,
+        now: Instant,
+    ) -> bool {
         let has_idle = self.jobs.is_empty() && self.crew.iter().any(|(id, _)| workers[*id].load() == 0);
         has_idle || theirs == GroupMemberLoad::Stalled && self.makes_progress(workers, now)
     }
@@ -290,7 +297,7 @@ impl JobInbox {
         self.jobs.iter().map(|job| &job.message)
     }
 
-    pub fn crew(&self) -> impl Iterator<Item = WorkerId> {
+    pub fn worker_ids(&self) -> impl Iterator<Item = WorkerId> {
         self.crew.iter().map(|(id, _)| *id)
     }
 
@@ -301,7 +308,7 @@ impl JobInbox {
 }
 
 impl JobOriginState {
-    fn tell(&mut self, jobs: u32) {
+    fn report_capacity_if_changed(&mut self, jobs: u32) {
         if self.told.replace(jobs) != Some(jobs) {
             self.origin.report(self.accepted.copy(), SharedDeliveryOutcome::Room { jobs, round: self.round });
         }

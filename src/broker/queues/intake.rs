@@ -34,13 +34,13 @@ impl JobQueues {
             self.context.metrics.messages_dropped.with_label_values(&["shared_buffer_full"]).inc_by(dropped);
         }
         if job.has_sealed {
-            self.storage.wait_if_congested(batch);
+            self.storage.delay_ack_if_disk_congested(batch);
         }
         let has_workers =
             !group.connected.is_empty() || group.peers().iter().any(|it| it.members.connected > 0);
         match batch.note_job(&self.storage.gate, has_workers && !job.is_far_back) {
-            Some(turn) => self.mailbox.post_awaited(&group.share, job.place, turn),
-            None => self.note_jobs(&group.share),
+            Some(turn) => self.mailbox.post_publisher_awaits_job(&group.share, job.place, turn),
+            None => self.note_jobs_available(&group.share),
         }
     }
 

@@ -111,13 +111,13 @@ impl JobLeaseLedger {
         })
     }
 
-    pub fn borrower(&self, index: usize) -> &WorkerNodeLeases {
+    pub fn worker_node_leases(&self, index: usize) -> &WorkerNodeLeases {
         &self.borrowers[index]
     }
 
     /// Records that the job at backlog position `place` is sent to the node with this index. Returns the identifier of
     /// that attempt.
-    pub fn handle_lent(&mut self, index: usize, place: u64, bytes: usize) -> JobLeaseId {
+    pub fn handle_job_leased(&mut self, index: usize, place: u64, bytes: usize) -> JobLeaseId {
         self.serial += 1;
         let lease = JobLeaseId::new(self.queue, self.serial, self.borrowers[index].round);
         self.borrowers[index].insert(lease, (place, bytes));
@@ -134,7 +134,7 @@ impl JobLeaseLedger {
         let (index, mut ended) = (self.index_of(from), EndedJobLeases::default());
         for &(lease, outcome) in reports {
             if let SharedDeliveryOutcome::Room { jobs, round } = outcome {
-                ended.unsent.extend(self.borrowers[index].handle_room(lease, jobs, round));
+                ended.unsent.extend(self.borrowers[index].handle_capacity_report(lease, jobs, round));
                 continue;
             }
             let Some(job) = self.borrowers[index].remove(lease) else {
@@ -159,7 +159,7 @@ impl JobLeaseLedger {
             }
             self.borrowers[index].done.1 += ended.done.len() as u32;
             self.progress_at = now;
-            self.release_held(now);
+            self.schedule_held_retries(now);
         }
         ended
     }
@@ -178,7 +178,7 @@ impl JobLeaseLedger {
                 "bytes are counted for a node that has no job"
             );
             self.period_began = now;
-            self.borrowers.iter_mut().for_each(WorkerNodeLeases::handle_period);
+            self.borrowers.iter_mut().for_each(WorkerNodeLeases::handle_rate_period_end);
         }
         let is_renewed = self.lender.replace(me.clone()).is_some_and(|former| former != *me);
         let mut lost = Vec::new();
@@ -193,7 +193,7 @@ impl JobLeaseLedger {
 
     /// Schedules the retry of a failed job after `pause`. With `awaits_witness`, the pause begins only when another job
     /// has succeeded, or no other job can be tried.
-    pub fn handle_paused(
+    pub fn handle_retry_scheduled(
         &mut self,
         job: JobAwaitingRetry,
         pause: Duration,
@@ -209,7 +209,7 @@ impl JobLeaseLedger {
 
     /// Returns the retry delay for a job that no worker may read. Returns `None` if so many jobs wait for a retry that
     /// they would soon block the queue.
-    pub fn handle_denied(&mut self, place: u64) -> Option<Duration> {
+    pub fn handle_job_access_denied(&mut self, place: u64) -> Option<Duration> {
         let count = self.denials.remove(&place).unwrap_or(0) + 1;
         (self.paused_bytes < RETRY_PENDING_JOB_BYTES_MAX / 2).then(|| {
             self.denials.insert(place, count);
@@ -225,7 +225,7 @@ impl JobLeaseLedger {
 
     /// Retries the jobs that no worker was allowed to read, if the access rules or the number of workers on a node have
     /// changed.
-    pub fn handle_readers(
+    pub fn handle_acl_or_worker_change(
         &mut self,
         generation: u64,
         workers: impl Iterator<Item = usize> + Clone,
@@ -247,14 +247,14 @@ impl JobLeaseLedger {
     /// to succeed.
     pub fn handle_backlog(&mut self, has_jobs: bool, now: Instant) {
         if !has_jobs || self.is_congested() {
-            self.release_held(now);
+            self.schedule_held_retries(now);
         }
         if !has_jobs && self.is_idle() {
             self.progress_at = now;
         }
     }
 
-    fn release_held(&mut self, now: Instant) {
+    fn schedule_held_retries(&mut self, now: Instant) {
         self.paused.extend(self.held.drain(..).map(|(pause, job)| ((now + pause, job.place), job)));
     }
 
@@ -268,7 +268,7 @@ impl JobLeaseLedger {
     }
 
     /// Cancels the retry of each job for whose backlog position `stays` returns `false`.
-    pub fn retain_paused(&mut self, mut stays: impl FnMut(u64) -> bool) {
+    pub fn retain_pending_retries(&mut self, mut stays: impl FnMut(u64) -> bool) {
         self.paused.retain(|_, job| stays(job.place));
         self.held.retain(|(_, job)| stays(job.place));
         self.paused_bytes = self.paused().map(|job| job.bytes).sum();
@@ -294,7 +294,7 @@ impl JobLeaseLedger {
     }
 
     /// Returns for how long the queue has had jobs without any of them succeeding.
-    pub fn without_progress(&self, now: Instant) -> Duration {
+    pub fn time_without_progress(&self, now: Instant) -> Duration {
         now.saturating_duration_since(self.progress_at)
     }
 
@@ -321,7 +321,7 @@ impl WorkerNodeLeases {
         self.leases.len()
     }
 
-    fn handle_period(&mut self) {
+    fn handle_rate_period_end(&mut self) {
         self.done = (self.done.1, 0);
         self.closed_periods =
             if self.room == Some(0) && self.leases.is_empty() { self.closed_periods + 1 } else { 0 };
@@ -332,7 +332,7 @@ impl WorkerNodeLeases {
 
     /// Records that the node has room for `jobs`. A new `round` means that the node rejects the jobs sent after
     /// `accepted`; returns their backlog positions.
-    fn handle_room(&mut self, accepted: JobLeaseId, jobs: u32, round: u8) -> Vec<u64> {
+    fn handle_capacity_report(&mut self, accepted: JobLeaseId, jobs: u32, round: u8) -> Vec<u64> {
         self.room = Some(jobs as usize);
         if std::mem::replace(&mut self.round, round) == round {
             return Vec::new();

@@ -51,20 +51,20 @@ impl JobQueues {
     ) {
         // Send no jobs while the keeper may have taken them over, or while this node stops and would not learn their
         // outcome.
-        if cluster.replicas.awaits_notice(now) || cluster.replicas.is_stopping() {
+        if cluster.replicas.awaits_takeover_notice(now) || cluster.replicas.is_stopping() {
             return;
         }
         let candidates = candidates(queue, cluster);
-        queue.ledger.handle_readers(
+        queue.ledger.handle_acl_or_worker_change(
             self.permissions.generation(),
             candidates.iter().map(|it| it.workers),
             now,
         );
         let (loans, first_open) = cluster.shared.with_backlogs(|jobs| {
             let is_within_limits = self.limit(queue, jobs, now);
-            self.move_retried_letters(queue, jobs, wanted, now);
+            self.continue_dead_letter_retry(queue, jobs, wanted, now);
             let loans = if is_within_limits {
-                self.choose_loans(queue, &candidates, jobs, cluster, now)
+                self.choose_job_assignments(queue, &candidates, jobs, cluster, now)
             } else {
                 Vec::new()
             };
@@ -73,13 +73,13 @@ impl JobQueues {
             let (run, first) = jobs.change(&queue.share, |it| (it.poll_load(0, window), it.first_number()));
             wanted.extend(run.map(|run| (queue.share.clone(), run)));
             queue.ledger.handle_backlog(first.is_some(), now);
-            (loans, jobs.all_lent(&queue.share).map(|job| job.place).take(1).chain(first).min())
+            (loans, jobs.leased_or_paused_jobs(&queue.share).map(|job| job.place).take(1).chain(first).min())
         });
-        self.send_loans(queue, loans, cluster, now);
+        self.send_assigned_jobs(queue, loans, cluster, now);
         let is_done = |place: u64| first_open.is_none_or(|first| place < first);
         while let Some((_, turn)) = queue.turns.pop_front_if(|(last, turn)| is_done(*last) || turn.is_over())
         {
-            if turn.close_one() {
+            if turn.note_session_ack() {
                 turn.confirm(now);
             }
         }
@@ -87,7 +87,7 @@ impl JobQueues {
 
     /// Chooses the jobs to send, and a node for each: first the failed jobs whose retry is due, then the oldest of the
     /// backlog.
-    fn choose_loans<'a>(
+    fn choose_job_assignments<'a>(
         &self,
         ServedQueue { share, group, ledger, .. }: &mut ServedQueue,
         candidates: &'a [WorkerNode],
@@ -101,7 +101,7 @@ impl JobQueues {
                          avoided: Option<ShareTarget>,
                          is_denied: bool| {
             if loans.len() + expired.len() >= QUEUE_JOBS_PER_PASS_MAX {
-                self.note_jobs(share);
+                self.note_jobs_available(share);
                 return false;
             }
             if job.message.is_expired(now) {
@@ -110,7 +110,7 @@ impl JobQueues {
             }
             let chosen = match is_denied {
                 true => next_node_round_robin(candidates, avoided, job, cluster)
-                    .filter(|it| ledger.borrower(it.borrower).has_room(it.limit, it.workers)),
+                    .filter(|it| ledger.worker_node_leases(it.borrower).has_room(it.limit, it.workers)),
                 false => self.choose_node(group, ledger, candidates, job, avoided, cluster),
             };
             let Some(to) = chosen else {
@@ -118,7 +118,7 @@ impl JobQueues {
             };
             loans.push(JobAssignment(
                 to,
-                ledger.handle_lent(to.borrower, job.place, job.size()),
+                ledger.handle_job_leased(to.borrower, job.place, job.size()),
                 job.message.clone(),
                 job.key,
             ));
@@ -160,9 +160,9 @@ impl JobQueues {
         avoided: Option<ShareTarget>,
         cluster: &Cluster,
     ) -> Option<&'a WorkerNode> {
-        let choice = self.choice(job.key, cluster);
+        let choice = self.worker_selection_params(job.key, cluster);
         let may_get = |it: &WorkerNode| {
-            (it.limit > 0 || choice.is_firm())
+            (it.limit > 0 || choice.is_pinned_to_one_member())
                 && (it.is_near || !cluster.context.site().is_local(job.message.topic()))
         };
         // Prefer a node on which the job has not just failed, and then a node of this site.
@@ -173,10 +173,12 @@ impl JobQueues {
             let admits = |target| find(target).is_some_and(|it| fits(it) && rank(it) == best && may_get(it));
             group.choose_node(choice, |members| members.connected, admits).and_then(find)
         };
-        let has_room = |it: &WorkerNode| ledger.borrower(it.borrower).has_room(it.limit, it.workers);
-        let has_idle = |it: &WorkerNode| ledger.borrower(it.borrower).lent() < it.workers && has_room(it);
+        let has_room =
+            |it: &WorkerNode| ledger.worker_node_leases(it.borrower).has_room(it.limit, it.workers);
+        let has_idle =
+            |it: &WorkerNode| ledger.worker_node_leases(it.borrower).lent() < it.workers && has_room(it);
         match choice.strategy {
-            _ if choice.is_firm() => among(&|_| true).filter(|it| has_room(it)),
+            _ if choice.is_pinned_to_one_member() => among(&|_| true).filter(|it| has_room(it)),
             Strategy::RoundRobin | Strategy::Random if candidates.iter().any(has_idle) => {
                 among(&has_idle).or_else(|| among(&has_room))
             }
@@ -184,7 +186,7 @@ impl JobQueues {
         }
     }
 
-    fn send_loans(
+    fn send_assigned_jobs(
         &self,
         queue: &mut ServedQueue,
         loans: Vec<JobAssignment<'_>>,
@@ -204,7 +206,7 @@ impl JobQueues {
                 continue;
             };
             let share = OwnedGroupDelivery { share: queue.share.clone(), key, copy: lease.copy() };
-            cluster.streams.forward_share(peer.clone(), share, message, || None, now);
+            cluster.streams.forward_to_shared_group(peer.clone(), share, message, || None, now);
         }
     }
 
@@ -233,38 +235,45 @@ impl JobQueues {
                     is_denied: failure == JobFailure::DENIED,
                 };
                 if paused.is_denied
-                    && let Some(pause) = queue.ledger.handle_denied(place)
+                    && let Some(pause) = queue.ledger.handle_job_access_denied(place)
                 {
-                    queue.ledger.handle_paused(paused, pause, false, now);
+                    queue.ledger.handle_retry_scheduled(paused, pause, false, now);
                     continue;
                 }
                 let ruling = attempts.handle_failure(failure, worker, queue.limits.max_deliveries);
                 let mut message = attempts.write(&job.message);
                 match ruling {
                     RetryDecision::Return => back.push(place),
-                    RetryDecision::Pause(pause) => queue.ledger.handle_paused(paused, pause, false, now),
+                    RetryDecision::Pause(pause) => {
+                        queue.ledger.handle_retry_scheduled(paused, pause, false, now)
+                    }
                     RetryDecision::AwaitWitness(pause) => {
-                        queue.ledger.handle_paused(paused, pause, true, now)
+                        queue.ledger.handle_retry_scheduled(paused, pause, true, now)
                     }
                     RetryDecision::DeadLetter => {
                         note_dead_letter(queue, &message, attempts, now);
                         // A dead letter does not expire: an operator decides whether it is still wanted.
                         message.expires_at = None;
-                        jobs.transfer(&queue.share, place, &queue.dead, message);
+                        jobs.move_leased_job(&queue.share, place, &queue.dead, message);
                         continue;
                     }
                 }
-                jobs.rewrite(&queue.share, place, message);
+                jobs.replace_job_message(&queue.share, place, message);
             }
             jobs.take_back(&queue.share, back);
         });
         if has_failures {
-            self.storage.gate.wake_writer();
+            self.storage.gate.request_save_now();
         }
     }
 
     /// Takes back the jobs of the nodes that are gone. Their workers may have got them.
-    pub(super) fn review_leases(&self, queue: &mut ServedQueue, cluster: &Cluster, now: Instant) {
+    pub(super) fn reclaim_jobs_of_lost_nodes(
+        &self,
+        queue: &mut ServedQueue,
+        cluster: &Cluster,
+        now: Instant,
+    ) {
         let outcome = SharedDeliveryOutcome::Failed { failure: JobFailure::Interrupted, worker: 0 };
         for (node, leases) in
             queue.ledger.handle_tick(&cluster.context.me(), |node| cluster.sets.is_gone(node), now)
@@ -287,7 +296,7 @@ fn candidates(ServedQueue { group, ledger, .. }: &mut ServedQueue, cluster: &Clu
             None => (true, Duration::ZERO),
         };
         let borrower = ledger.index_of(peer.as_ref().map(|(node, _)| node));
-        let limit = ledger.borrower(borrower).limit(workers, round_trip);
+        let limit = ledger.worker_node_leases(borrower).limit(workers, round_trip);
         WorkerNode { target, peer, borrower, workers, limit, is_near }
     };
     let all = [(ShareTarget::Here, group.connected.len(), None)].into_iter().chain(others);

@@ -16,7 +16,7 @@ impl JobQueues {
     /// the next pass.
     pub(super) fn limit(&self, queue: &mut ServedQueue, jobs: &mut NamedBacklogs, now: Instant) -> bool {
         let blocks = &self.context.blocks;
-        let Retention { max_age, max_bytes } = blocks.former_limits.relax(
+        let Retention { max_age, max_bytes } = blocks.former_limits.loosest_recent_limits(
             (RetentionConfigTable::Queue, queue.name()),
             queue.limits.retention(blocks.budget()),
             now,
@@ -24,9 +24,9 @@ impl JobQueues {
         let is_old = |job: &GroupBacklogEntry| {
             job.message.taken_at.is_some_and(|at| now.saturating_duration_since(at) > max_age)
         };
-        if jobs.all_lent(&queue.share).next().is_some_and(is_old) {
+        if jobs.leased_or_paused_jobs(&queue.share).next().is_some_and(is_old) {
             let mut old = Vec::new();
-            queue.ledger.retain_paused(|place| {
+            queue.ledger.retain_pending_retries(|place| {
                 let goes = jobs.lent(&queue.share, place).is_none_or(is_old);
                 old.extend(goes.then_some(place));
                 !goes
@@ -40,11 +40,11 @@ impl JobQueues {
                 .is_some_and(|it| it.bytes() > max_bytes || oldest_job_age(it, now) > max_age)
             {
                 if dropped == QUEUE_JOBS_PER_PASS_MAX {
-                    self.note_jobs(share);
+                    self.note_jobs_available(share);
                     return false;
                 }
                 let lost = jobs.drop_oldest(share);
-                blocks.note_exit(
+                blocks.note_messages_removed(
                     BacklogRemovalReason::Loss(LossReason::Limit),
                     BacklogReceiver::Group(share),
                     || lost,

@@ -58,7 +58,7 @@ impl QueueEventMailbox {
     }
 
     /// Makes the publisher of `turn` wait until the job at backlog position `place` is done or saved.
-    pub fn post_awaited(
+    pub fn post_publisher_awaits_job(
         &self,
         share: &Arc<SubscriptionFilter>,
         place: u64,
@@ -70,7 +70,7 @@ impl QueueEventMailbox {
                 None
             }
             _ => {
-                turn.open_one();
+                turn.expect_session_ack();
                 Some(QueueEvent::Awaited(share.clone(), place, turn.clone()))
             }
         });

@@ -120,12 +120,12 @@ impl JobQueues {
     }
 
     /// Notes that a queue may have jobs to give out.
-    pub(crate) fn note_jobs(&self, share: &Arc<SubscriptionFilter>) {
+    pub(crate) fn note_jobs_available(&self, share: &Arc<SubscriptionFilter>) {
         self.mailbox.post(QueueEvent::Jobs(share.clone()));
     }
 
     /// Notes that a queue has a new worker, or one with a new connection.
-    pub(crate) fn note_worker(&self, share: &SubscriptionFilter) {
+    pub(crate) fn note_worker_connected(&self, share: &SubscriptionFilter) {
         self.mailbox.post(QueueEvent::Worker(Arc::new(share.clone())));
     }
 
@@ -223,16 +223,16 @@ impl JobQueues {
             QueueEvent::Rebalance(from, rebalance) => self.rebalance(table, &from, rebalance, cluster, now),
             QueueEvent::KeepAliveMissed(client, epoch) => table.handle_keep_alive_missed(&client, epoch, now),
             QueueEvent::Tick => {
-                self.review_workers(table, cluster, now);
+                self.tick_workers(table, cluster, now);
                 for queue in &mut table.queues {
-                    self.review_leases(queue, cluster, now);
+                    self.reclaim_jobs_of_lost_nodes(queue, cluster, now);
                     table.due.insert(queue.id);
                 }
             }
         }
     }
 
-    fn choice(&self, key: u64, cluster: &Cluster) -> GroupMemberSelector {
+    fn worker_selection_params(&self, key: u64, cluster: &Cluster) -> GroupMemberSelector {
         GroupMemberSelector { strategy: self.strategy, key, me: cluster.context.identity() }
     }
 }

@@ -79,8 +79,8 @@ impl JobQueues {
                 .filter_map(|(_, it)| Some((it.oldest(queue.id, clocks.now)?.1, it.connection.client.id())));
             let worker = owed.max().filter(|(time, _)| *time >= patience);
             let has_jobs = waiting.messages + queue.ledger.lent() > 0;
-            let own =
-                Some(queue.ledger.without_progress(clocks.now)).filter(|time| has_jobs && *time >= patience);
+            let own = Some(queue.ledger.time_without_progress(clocks.now))
+                .filter(|time| has_jobs && *time >= patience);
             LocalQueueStats {
                 workers: self.group(&queue.share).connected.len(),
                 waiting,
@@ -119,13 +119,13 @@ impl JobQueues {
                 entries.extend(
                     self.context
                         .blocks
-                        .load_now(&run)
+                        .load_blocking(&run)
                         .into_iter()
                         .flat_map(|it| it.entries(InstantWallConverter::read()).0),
                 );
             }
         }
-        entries.thin_sort_by_key(|entry| entry.place);
+        entries.small_code_sort_by_key(|entry| entry.place);
         messages.extend(entries.into_iter().map(|entry| entry.message));
         let shown = |message: Arc<Message>| {
             let attempts = JobAttempts::of(&message);
@@ -142,16 +142,16 @@ impl JobQueues {
             cluster.shared.with_backlogs(|jobs| {
                 let (count, receiver) =
                     (jobs_awaiting_retry(queue, jobs).count(), BacklogReceiver::Group(&queue.share));
-                let messages = jobs.all_lent(&queue.share).map(|job| &job.message).chain(unsent);
-                self.context
-                    .blocks
-                    .note_exit(DISCARDED_JOB_OUTCOME, receiver, || messages.map(|it| it.publish).collect());
+                let messages = jobs.leased_or_paused_jobs(&queue.share).map(|job| &job.message).chain(unsent);
+                self.context.blocks.note_messages_removed(DISCARDED_JOB_OUTCOME, receiver, || {
+                    messages.map(|it| it.publish).collect()
+                });
                 jobs.settle(
                     &queue.share,
-                    jobs.all_lent(&queue.share).map(|job| job.place).collect::<Vec<_>>(),
+                    jobs.leased_or_paused_jobs(&queue.share).map(|job| job.place).collect::<Vec<_>>(),
                 );
-                queue.ledger.retain_paused(|_| false);
-                count + unsent.len() + self.empty(&queue.share, jobs)
+                queue.ledger.retain_pending_retries(|_| false);
+                count + unsent.len() + self.discard_all_jobs(&queue.share, jobs)
             })
         })
     }
@@ -159,18 +159,20 @@ impl JobQueues {
     /// Drops the dead letters, and returns their number.
     pub fn discard(&self, name: &str) -> usize {
         self.with_queue(name, |queue, _, cluster| {
-            cluster.shared.with_backlogs(|jobs| self.empty(&queue.dead, jobs))
+            cluster.shared.with_backlogs(|jobs| self.discard_all_jobs(&queue.dead, jobs))
         })
     }
 
-    fn empty(&self, share: &Arc<SubscriptionFilter>, jobs: &mut NamedBacklogs) -> usize {
+    fn discard_all_jobs(&self, share: &Arc<SubscriptionFilter>, jobs: &mut NamedBacklogs) -> usize {
         jobs.change(share, |backlog| {
             let count = backlog.len();
-            self.context.blocks.note_exit(DISCARDED_JOB_OUTCOME, BacklogReceiver::Group(share), || {
-                backlog.publishes(0..=u64::MAX)
-            });
+            self.context.blocks.note_messages_removed(
+                DISCARDED_JOB_OUTCOME,
+                BacklogReceiver::Group(share),
+                || backlog.publishes(0..=u64::MAX),
+            );
             backlog.remove_through(u64::MAX - 1, drop);
-            self.storage.gate.wake_writer();
+            self.storage.gate.request_save_now();
             count
         })
     }
@@ -188,14 +190,14 @@ impl JobQueues {
                     .max(letters.runs().next_back().map(|it| it.last()));
                 let count = letters.len();
                 queue.retries_before = last.map_or(0, |last| last + 1);
-                self.move_loaded_letters(queue, jobs, clock::now());
+                self.requeue_loaded_dead_letters(queue, jobs, clock::now());
                 count
             })
         })
     }
 
     /// Moves further dead letters back into the queue, if an operator's [retry](JobQueues::retry) is not complete.
-    pub(super) fn move_retried_letters(
+    pub(super) fn continue_dead_letter_retry(
         &self,
         queue: &ServedQueue,
         jobs: &mut NamedBacklogs,
@@ -207,14 +209,14 @@ impl JobQueues {
             .and_then(|it| it.first_number())
             .is_some_and(|first| first < queue.retries_before)
         {
-            self.move_loaded_letters(queue, jobs, now);
+            self.requeue_loaded_dead_letters(queue, jobs, now);
             wanted.extend(
                 jobs.change(&queue.dead, |it| it.poll_load(0, 1)).map(|run| (queue.dead.clone(), run)),
             );
         }
     }
 
-    fn move_loaded_letters(&self, queue: &ServedQueue, jobs: &mut NamedBacklogs, now: Instant) {
+    fn requeue_loaded_dead_letters(&self, queue: &ServedQueue, jobs: &mut NamedBacklogs, now: Instant) {
         let mut letters = Vec::new();
         jobs.lend(&queue.dead, |letter| {
             let goes = letter.place < queue.retries_before && letters.len() < QUEUE_JOBS_PER_PASS_MAX;
@@ -222,13 +224,13 @@ impl JobQueues {
             goes
         });
         if !letters.is_empty() {
-            self.note_jobs(&queue.share);
-            self.storage.gate.wake_writer();
+            self.note_jobs_available(&queue.share);
+            self.storage.gate.request_save_now();
         }
         for (place, message) in letters {
             let mut message = Arc::unwrap_or_clone(message);
             message.taken_at = Some(now);
-            jobs.transfer(&queue.dead, place, &queue.share, message);
+            jobs.move_leased_job(&queue.dead, place, &queue.share, message);
         }
     }
 

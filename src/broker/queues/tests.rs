@@ -40,7 +40,7 @@ impl Stand {
     /// Lends the job at this place, which is also its key. It has not arrived yet.
     fn lend(&mut self, place: u64, attempts: JobAttempts) -> JobAwaitingWorker {
         let index = self.ledger.index_of(None);
-        let lease = self.ledger.handle_lent(index, place, 1);
+        let lease = self.ledger.handle_job_leased(index, place, 1);
         JobAwaitingWorker::new(self.origin.clone(), lease, Arc::new(attempts.write(&job())), place, self.now)
     }
 
@@ -110,7 +110,7 @@ fn suspects_go_alone_unless_the_worker_stays_silent() {
     assert_eq!(stand.sent_after(0), [(0, 1)]);
     stand.acknowledge(0);
     assert_eq!((stand.sent_after(0), stand.sent_after(1999)), (vec![(0, 2)], vec![]));
-    assert_eq!(stand.workers[0].failure_by_loss(), JobFailure::LostAlone);
+    assert_eq!(stand.workers[0].failure_on_connection_loss(), JobFailure::LostAlone);
     assert_eq!(stand.sent_after(1), [(0, 3), (0, 4)]);
 }
 
@@ -158,13 +158,16 @@ fn only_a_failure_of_its_own_condemns_a_job() {
     );
     let message = Arc::new(attempts.write(&job()));
     assert_eq!(JobAttempts::of(&message), attempts);
-    assert_eq!(attempts.for_worker(message).properties().user_properties, [("x-delivery-count", "103")]);
+    assert_eq!(
+        attempts.message_with_delivery_count(message).properties().user_properties,
+        [("x-delivery-count", "103")]
+    );
 }
 
 #[test]
 fn a_job_that_ends_connections_waits_until_another_has_passed() {
     let mut stand = Stand::new(1);
-    stand.ledger.handle_paused(
+    stand.ledger.handle_retry_scheduled(
         JobAwaitingRetry { place: 1, bytes: 1, node: None, is_denied: false },
         Duration::ZERO,
         true,

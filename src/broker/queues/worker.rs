@@ -124,7 +124,7 @@ impl<C> Worker<C> {
 
     /// Handles the end of the connection, and tells the origins of all its jobs. `failure` returns the failure of a
     /// delivery.
-    pub fn handle_end(&mut self, failure: impl Fn(JobLeaseId) -> JobFailure) {
+    pub fn handle_connection_end(&mut self, failure: impl Fn(JobLeaseId) -> JobFailure) {
         for job in self.in_flight.drain(..) {
             job.origin.report(
                 job.lease.copy(),
@@ -142,7 +142,7 @@ impl<C> Worker<C> {
             (self.window, self.longest_silence) = (WORKER_INITIAL_JOB_WINDOW, None);
         }
         let patience = match has_relief || self.longest_silence.is_some() {
-            true => self.stall_time(),
+            true => self.stall_threshold(),
             false => WORKER_STALL_TIMEOUT_MIN
                 .min(NEW_WORKER_WINDOW_DOUBLES_AFTER * (self.window / WORKER_INITIAL_JOB_WINDOW) as u32),
         };
@@ -152,7 +152,7 @@ impl<C> Worker<C> {
     }
 
     /// Returns the failure to record for the worker's jobs if its connection is lost now.
-    pub fn failure_by_loss(&self) -> JobFailure {
+    pub fn failure_on_connection_loss(&self) -> JobFailure {
         if self.in_flight.len() == 1 { JobFailure::LostAlone } else { JobFailure::LostInCompany }
     }
 
@@ -174,7 +174,7 @@ impl<C> Worker<C> {
     }
 
     pub fn has_stalled(&self, now: Instant) -> bool {
-        !self.in_flight.is_empty() && now >= self.silent_since + self.stall_time()
+        !self.in_flight.is_empty() && now >= self.silent_since + self.stall_threshold()
     }
 
     /// Returns whether the worker has acknowledged a job, and has not stalled since.
@@ -182,7 +182,7 @@ impl<C> Worker<C> {
         self.longest_silence.is_some() && !self.has_stalled(now)
     }
 
-    fn stall_time(&self) -> Duration {
+    fn stall_threshold(&self) -> Duration {
         WORKER_STALL_TIMEOUT_MIN.max(4 * self.longest_silence.unwrap_or_default())
     }
 
@@ -244,7 +244,7 @@ impl<C> Workers<C> {
 
     /// Returns a new delivery number. It is unique across workers, so a late outcome for a removed worker matches no
     /// job of its successor.
-    pub fn next_delivery(&mut self, queue: QueueId) -> JobLeaseId {
+    pub fn next_delivery_id(&mut self, queue: QueueId) -> JobLeaseId {
         self.deliveries += 1;
         JobLeaseId::new(queue, self.deliveries, 0)
     }

@@ -128,7 +128,7 @@ pub(crate) fn fuzz(data: &[u8]) {
     let (limits, now) = (std::sync::Arc::default(), Instant::now());
     let _ = head.will.and_then(|will| will.into_pending(now));
     let body = body.accept(&LocalMessageAcceptor, now);
-    let _ = (body.delivered(), body.incomplete());
+    let _ = (body.delivered(), body.incomplete_qos2_ids());
     if let Ok(mut session) = Session::from_image(body, limits, now) {
         session.finish_arrival(&[1]);
         let _ = session.image();

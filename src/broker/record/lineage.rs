@@ -110,7 +110,7 @@ impl SessionLineage {
     }
 
     /// Notes that the client has subscribed to a filter, or has unsubscribed.
-    pub fn note_changed(&mut self, filter: &SubscriptionFilter, is_subscribed: bool) {
+    pub fn note_subscription_changed(&mut self, filter: &SubscriptionFilter, is_subscribed: bool) {
         let Some(SessionMergeMetadata { version, notes, .. }) = self.ancestry.if_allocated() else { return };
         version.rank.changes += 1;
         if notes.since.is_some()
@@ -119,7 +119,7 @@ impl SessionLineage {
             notes.changed.insert(filter.clone(), version.rank);
         } else if notes.since.is_none() && version.has_merged() {
             notes.changed.insert(filter.clone(), version.rank);
-            notes.keep_last(|it| !is_subscribed || it != filter);
+            notes.retain_latest_changes(|it| !is_subscribed || it != filter);
         }
     }
 
@@ -136,43 +136,43 @@ impl SessionLineage {
     pub fn advance(&mut self, session: &mut Session) -> bool {
         // Give even an empty session a branch in its version. Otherwise every other instance would seem to descend from
         // it.
-        session.skip_numbers(1);
+        session.mark_numbers_used_up_to(1);
         let name = || getrandom::u64().unwrap_or_default();
         self.ancestry.allocate().version.advance(session.number_messages(), name)
     }
 
     /// Starts to record received publishes and subscription changes, so that the session can be merged with another
     /// instance of it.
-    pub fn begin_notes(&mut self, session: &mut Session) {
-        session.note_publishes();
+    pub fn start_merge_log(&mut self, session: &mut Session) {
+        session.start_tracking_publish_ids();
         let SessionMergeMetadata { version, notes, .. } = self.ancestry.allocate();
         notes.since.get_or_insert(version.rank);
     }
 
     /// Stops recording changes for a merge, because no other instance of the session exists. Returns whether
     /// subscription changes were recorded, so that the session has to be saved again.
-    pub fn end_notes(
+    pub fn stop_merge_log(
         &mut self,
         session: &mut Session,
         subscriptions: &HashMap<SubscriptionFilter, MatchOptions>,
     ) -> bool {
-        session.forget_publishes();
+        session.stop_tracking_publish_ids();
         let Some(SessionMergeMetadata { version, notes, .. }) = self.ancestry.if_allocated() else {
             return false;
         };
         let had_changes = notes.since.take().is_some() && !notes.changed.is_empty();
         notes.had_below.clear();
-        notes.keep_last(|filter| version.has_merged() && !subscriptions.contains_key(filter));
+        notes.retain_latest_changes(|filter| version.has_merged() && !subscriptions.contains_key(filter));
         had_changes
     }
 }
 
 impl SessionMergeLog {
     /// Keeps only the last [`UNSUBSCRIBE_TOMBSTONES_MAX`] changes of the filters that `keeps` accepts.
-    fn keep_last(&mut self, keeps: impl Fn(&SubscriptionFilter) -> bool) {
+    fn retain_latest_changes(&mut self, keeps: impl Fn(&SubscriptionFilter) -> bool) {
         let mut kept: Vec<_> =
             std::mem::take(&mut self.changed).into_iter().filter(|(it, _)| keeps(it)).collect();
-        kept.thin_sort_by_key(|(_, rank)| *rank);
+        kept.small_code_sort_by_key(|(_, rank)| *rank);
         self.changed = kept.into_iter().rev().take(UNSUBSCRIBE_TOMBSTONES_MAX).collect();
     }
 }
@@ -180,19 +180,22 @@ impl SessionMergeLog {
 impl SessionMergeMetadata {
     /// Returns the rank (logical time) up to which this instance of the session reflects all subscription changes,
     /// recorded or not.
-    fn since(&self) -> SessionRecencyRank {
+    fn complete_up_to_rank(&self) -> SessionRecencyRank {
         self.notes.since.unwrap_or(self.version.rank)
     }
 
     /// Returns whether the session was restored from this node's disk, and has had neither a connection nor a merge
     /// since.
-    pub fn is_as_restored(&self) -> bool {
+    pub fn is_untouched_since_restore(&self) -> bool {
         self.fresh.is_some_and(|fresh| fresh.restored_on.is_some() && !fresh.is_merged)
     }
 
     /// Returns the rank (logical time) as of which this instance of the session knows whether `filter` is subscribed.
     pub fn rank_of(&self, filter: &SubscriptionFilter) -> SessionRecencyRank {
-        self.notes.changed.get(filter).map_or(self.since(), |changed| self.since().max(*changed))
+        self.notes
+            .changed
+            .get(filter)
+            .map_or(self.complete_up_to_rank(), |changed| self.complete_up_to_rank().max(*changed))
     }
 
     /// Returns whether this instance of the session has had all messages of `other`. If `other` was just recovered from
@@ -212,15 +215,15 @@ impl SessionMergeMetadata {
 
     /// Stops treating this session as freshly recovered if `owner` has had a snapshot of it from after the recovery.
     /// That owner includes this instance, but may have begun too late for the origins to send it the same messages.
-    pub fn end_fresh_if_known_to(&mut self, owner: &SessionMergeMetadata) {
+    pub fn clear_recovered_if_known_to(&mut self, owner: &SessionMergeMetadata) {
         let first_later = self.fresh.and_then(|fresh| self.version.dot(fresh.last.saturating_add(1)));
         self.fresh.take_if(|_| first_later.is_some_and(|dot| owner.version.has_had(dot)));
     }
 
     /// Merges the recorded subscription changes of `other`, another instance of the session. For each filter, the later
     /// change wins.
-    pub fn merge_notes(&mut self, other: &SessionMergeMetadata) {
-        self.notes.since = Some(self.since().max(other.since()));
+    pub fn merge_subscription_changes(&mut self, other: &SessionMergeMetadata) {
+        self.notes.since = Some(self.complete_up_to_rank().max(other.complete_up_to_rank()));
         for (filter, rank) in &other.notes.changed {
             if *rank > self.rank_of(filter) && self.notes.changed.len() < 2 * MERGE_LOG_FILTER_CHANGES_MAX {
                 self.notes.changed.insert(filter.clone(), *rank);
@@ -248,7 +251,7 @@ mod tests {
             if is_merged {
                 owner.version.merge(&stale.version);
             }
-            stale.end_fresh_if_known_to(&owner);
+            stale.clear_recovered_if_known_to(&owner);
             assert_eq!(stale.fresh.is_some(), is_fresh, "{last} {is_merged}");
         }
     }

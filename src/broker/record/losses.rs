@@ -7,7 +7,7 @@ use crate::session::{DropReason, SessionDeliveryOutcome};
 
 impl SessionRecord {
     /// Records that a message for the client is dropped. Returns whether to log that, which is allowed once a minute.
-    pub fn begins_loss(&mut self, now: Instant) -> bool {
+    pub fn note_drop_and_should_log(&mut self, now: Instant) -> bool {
         self.loss_log.get_or_insert_default().admit(now).is_some()
     }
 
@@ -16,7 +16,7 @@ impl SessionRecord {
     pub fn note_outcome(&mut self, delivered: SessionDeliveryOutcome, now: Instant) -> Option<DropReason> {
         match delivered {
             SessionDeliveryOutcome::Dropped(DropReason::Offline) => None, // Expected for QoS 0, so not logged.
-            SessionDeliveryOutcome::Dropped(reason) => self.begins_loss(now).then_some(reason),
+            SessionDeliveryOutcome::Dropped(reason) => self.note_drop_and_should_log(now).then_some(reason),
             _ => None,
         }
     }

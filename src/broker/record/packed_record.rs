@@ -55,7 +55,7 @@ impl SessionRecord {
             && self.owed_retained.is_empty()
             && self.readings.is_empty()
             && self.former_connections.is_empty()
-            && !self.identity.is_node()
+            && !self.identity.is_internal_client()
             && self.subscriptions.len() <= PACKED_SESSION_SUBSCRIPTIONS_MAX
             && self.subscriptions.keys().all(|filter| filter.share.is_none())
     }

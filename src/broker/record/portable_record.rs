@@ -49,7 +49,7 @@ impl SessionRecordSnapshot {
             owed_retained: record.owed_retained.filters(),
             expiry_ms: u64::try_from(record.expiry.as_millis()).unwrap_or(u64::MAX),
             username: record.identity.username().map(str::to_owned),
-            is_node: record.identity.is_node(),
+            is_node: record.identity.is_internal_client(),
             lineage: (*began, *unconfirmed, unsubscribed.map(SubscriptionFilter::to_string).collect()),
             scope: record.identity.scope().map(|scope| ListenerScope::clone(scope)),
             readings: SessionReplays::clone(&record.readings),
@@ -91,8 +91,10 @@ impl SessionRecordSnapshot {
                 if !rest.is_empty() {
                     let (readings, rest) = postcard::take_from_bytes(rest).map_err(malformed)?;
                     record.readings = readings;
-                    let rest = record.mark(rest, |it| it.skip_changes(MatchOptions::UNCORRECTED))?;
-                    record.mark(rest, |it| it.is_prefixed = true)?;
+                    let rest = record.update_options_at_indexes(rest, |it| {
+                        it.skip_corrections_through(MatchOptions::UNCORRECTED)
+                    })?;
+                    record.update_options_at_indexes(rest, |it| it.is_prefixed = true)?;
                 }
             }
         }
@@ -101,7 +103,7 @@ impl SessionRecordSnapshot {
 
     /// Decodes a list of indexes, unless `bytes` is empty, and applies `change` to the subscriptions at these indexes.
     /// Returns the remaining bytes.
-    fn mark<'a>(
+    fn update_options_at_indexes<'a>(
         &mut self,
         bytes: &'a [u8],
         change: fn(&mut MatchOptions),

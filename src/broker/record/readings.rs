@@ -38,23 +38,24 @@ impl ConstDefault for SessionReplays {
 impl ReplayProgress {
     /// Creates the progress of a subscription to a history that is made at `now`.
     pub fn new(start: ReplayStart, now: u64) -> ReplayProgress {
-        let position = HistoryPosition::above(start.floor(now));
+        let position = HistoryPosition::above(start.start_after_stamp(now));
         ReplayProgress { start, began: now, position, awaits_last: start == ReplayStart::Last, task: None }
     }
 }
 
 impl SessionRecord {
     /// Returns whether a subscription reads a history, and wants the records of this topic.
-    pub fn reads(&self, subscription: &SubscriptionFilter, topic: Topic<'_>) -> bool {
+    pub fn replays_history_topic(&self, subscription: &SubscriptionFilter, topic: Topic<'_>) -> bool {
         let filter =
             || ReplayRequest::parse(subscription.filter.as_str())?.whole_filter(self.identity.mountpoint());
         self.readings.contains_key(&subscription.filter)
-            && filter().is_some_and(|filter| filter.matches(topic) || self.recorded_topic(topic).is_some())
+            && filter()
+                .is_some_and(|filter| filter.matches(topic) || self.strip_replay_prefix(topic).is_some())
     }
 
     /// If `topic` has the prefix of one of the session's history subscriptions, returns the original topic without that
     /// prefix.
-    pub fn recorded_topic(&self, topic: Topic<'_>) -> Option<String> {
+    pub fn strip_replay_prefix(&self, topic: Topic<'_>) -> Option<String> {
         let mountpoint = self.identity.mountpoint();
         let seen = topic.as_str().strip_prefix(mountpoint).filter(|it| it.starts_with('$'))?;
         let prefixes = self.readings.keys().filter_map(|it| Some(ReplayRequest::parse(it.as_str())?.prefix));

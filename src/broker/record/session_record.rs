@@ -158,7 +158,7 @@ impl SessionRecord {
 
     /// Returns whether the next CONNACK may again say that no session is present. The client may have missed the first
     /// such CONNACK, and loses nothing by a second one.
-    pub fn is_unconfirmed(&self) -> bool {
+    pub fn is_new_session_unconfirmed(&self) -> bool {
         self.lineage.unconfirmed
     }
 

@@ -49,7 +49,7 @@ pub struct MissedRetainedUpdate {
 
 impl MissedRetainedUpdate {
     /// Returns whether subscribers have got a newer message than the replicated set retains for the topic.
-    pub fn is_ahead(&self) -> bool {
+    pub fn is_delivered_newer_than_stored(&self) -> bool {
         self.given.as_ref().is_some_and(|given| given.stamp() > self.stamp)
     }
 }
@@ -57,7 +57,7 @@ impl MissedRetainedUpdate {
 impl MissedRetainedUpdates {
     /// Records that replication has changed a topic's retained message from `former` to `present`, at `stamp`, without
     /// a publish to subscribers.
-    pub fn handle_learned(
+    pub fn handle_replicated_change(
         &mut self,
         key: &[u8],
         former: Option<&Entry>,
@@ -71,15 +71,15 @@ impl MissedRetainedUpdates {
         if has_ended || value::payload(former) == value::payload(present) && !self.open.contains_key(key) {
             return;
         }
-        let lapse = self.change(key, former, now);
+        let lapse = self.upsert_topic_entry(key, former, now);
         let is_new = stamp > lapse.stamp && lapse.given.as_ref().is_none_or(|given| given.stamp() < stamp);
         (lapse.is_unsent, lapse.stamp) = (is_new || lapse.is_unsent && stamp == lapse.stamp, stamp);
     }
 
     /// Records that subscribers were sent `given`, although the topic retains another message, whose timestamp is
     /// `stamp`.
-    pub fn handle_other(&mut self, given: &Entry, stamp: Stamp, now: Instant) {
-        let lapse = self.change(given.key(), None, now);
+    pub fn handle_mismatched_delivery(&mut self, given: &Entry, stamp: Stamp, now: Instant) {
+        let lapse = self.upsert_topic_entry(given.key(), None, now);
         (lapse.given, lapse.given_at, lapse.stamp) = (Some(given.clone()), lapse.change, stamp);
     }
 
@@ -126,7 +126,12 @@ impl MissedRetainedUpdates {
         self.changes
     }
 
-    fn change(&mut self, key: &[u8], given: Option<&Entry>, now: Instant) -> &mut MissedRetainedUpdate {
+    fn upsert_topic_entry(
+        &mut self,
+        key: &[u8],
+        given: Option<&Entry>,
+        now: Instant,
+    ) -> &mut MissedRetainedUpdate {
         self.changes += 1;
         let change = self.changes;
         let lapse = self.open.entry(key.into()).or_insert_with_key(|key| {

@@ -156,16 +156,22 @@ impl RetainedMessages {
             return;
         }
         let former = kept.show(topic, entry, source, time);
-        if source == RetainedSource::Learned && self.is_serving() {
+        if source == RetainedSource::Learned && self.is_initial_sync_done() {
             let present = Some(entry).filter(|it| it.value().is_some());
-            kept.lapses.handle_learned(entry.key(), former.as_ref(), present, entry.stamp(), time.now);
+            kept.lapses.handle_replicated_change(
+                entry.key(),
+                former.as_ref(),
+                present,
+                entry.stamp(),
+                time.now,
+            );
         }
     }
 
     /// Makes a retained publish that another node has forwarded visible, possibly before the replicated set has it,
     /// because new subscribers must not get an older message. If the topic has a newer message, records that
     /// subscribers need that one again.
-    fn show_ahead(&self, entry: &Entry, time: HybridTime) {
+    fn expose_before_replication(&self, entry: &Entry, time: HybridTime) {
         let Some(topic) = value::topic(entry) else { return };
         let mut kept = self.kept.write();
         let shown = kept.topics.message(topic).map(|held| &held.entry);
@@ -180,29 +186,29 @@ impl RetainedMessages {
         } else if stamp < Some(entry.stamp()) && kept.ahead.insert(entry, time.now) {
             kept.show(topic, entry, RetainedSource::Published, time);
         } else {
-            kept.lapses.handle_other(entry, stamp.unwrap_or_default(), time.now);
+            kept.lapses.handle_mismatched_delivery(entry, stamp.unwrap_or_default(), time.now);
         }
     }
 
     /// Returns whether the node has caught up with its cluster since its start. Until then, all messages are new to it.
-    fn is_serving(&self) -> bool {
+    fn is_initial_sync_done(&self) -> bool {
         self.context.cluster().is_some_and(|cluster| cluster.context.phase() >= NodePhase::Serving)
     }
 
     /// Read-locks the lapses: the topics whose subscribers may have missed the current retained message.
-    pub fn lapses(&self) -> impl std::ops::Deref<Target = MissedRetainedUpdates> + '_ {
+    pub fn missed_updates(&self) -> impl std::ops::Deref<Target = MissedRetainedUpdates> + '_ {
         parking_lot::RwLockReadGuard::map(self.kept.read(), |kept| &kept.lapses)
     }
 
     /// Returns the next topic whose subscribers have not got its changed retained message in time. See
     /// [`MissedRetainedUpdates::poll_overdue`].
-    pub fn poll_lapse(&self, now: Instant) -> Option<LapseId> {
+    pub fn poll_missed_update(&self, now: Instant) -> Option<LapseId> {
         self.kept.write().lapses.poll_overdue(now)
     }
 
     /// Removes a lapse (the record that subscribers may have missed a retained message), unless it has changed after
     /// change number `change`. Returns whether it was removed.
-    pub fn end_lapse(&self, id: &LapseId, change: u64) -> bool {
+    pub fn clear_missed_update(&self, id: &LapseId, change: u64) -> bool {
         let lapses = &mut self.kept.write().lapses;
         let is_same = lapses.get(id).is_some_and(|lapse| lapse.change == change);
         if is_same {
@@ -232,8 +238,8 @@ impl RetainedMessages {
             && let Some(place) = kept.topics.place(topic)
         {
             let former = kept.remove(place);
-            if self.is_serving() {
-                kept.lapses.handle_learned(
+            if self.is_initial_sync_done() {
+                kept.lapses.handle_replicated_change(
                     key,
                     former.as_ref(),
                     None,
@@ -310,7 +316,7 @@ impl RetainedMessages {
 
     /// Like [`RetainedMessages::for_each`], but passes the whole message, and the sequence number of its topic's last
     /// live delivery, or 0.
-    pub fn for_each_application(
+    pub fn for_each_full_message(
         &self,
         filter: &TopicFilter,
         now: Instant,
@@ -329,7 +335,7 @@ impl RetainedMessages {
     ) {
         let (all, mut rest) = (TopicFilter::everything(), router::RetainedTreeSearch::default());
         if filter.is_none() {
-            rest = router::RetainedTreeSearch::unhidden();
+            rest = router::RetainedTreeSearch::including_dollar_topics();
         }
         let mut found = Vec::new();
         while !rest.is_over() {
@@ -348,7 +354,7 @@ impl RetainedMessages {
 
     /// Returns whether there are more messages than a node may take, and there were not at the last call. This happens
     /// if several nodes accept messages at the same time. Accepted messages are kept.
-    fn has_outgrown(&self, limits: &Limits) -> bool {
+    fn has_newly_exceeded_limits(&self, limits: &Limits) -> bool {
         let (messages, bytes) = {
             let kept = self.kept.read();
             (kept.visible, kept.bytes)
@@ -396,7 +402,7 @@ impl RetainedStore {
             let ends_ms = entry.stamp().ms().saturating_add(lifetime.as_millis() as u64);
             time.now + Duration::from_millis(ends_ms.saturating_sub(time.stamp_ms))
         });
-        let former = former.and_then(|place| self.forget(place));
+        let former = former.and_then(|place| self.subtract_from_counts(place));
         let held = IndexedRetained { entry: entry.clone(), number, due, expired: false };
         self.bytes += retained_memory_bytes(&held.entry);
         self.visible += 1;
@@ -406,13 +412,13 @@ impl RetainedStore {
     }
 
     fn remove(&mut self, place: RetainedSlot) -> Option<Entry> {
-        let former = self.forget(place);
+        let former = self.subtract_from_counts(place);
         self.topics.remove_at(place);
         former
     }
 
     /// Subtracts a message that will be removed or replaced from the counts. Returns it, unless it has expired.
-    fn forget(&mut self, place: RetainedSlot) -> Option<Entry> {
+    fn subtract_from_counts(&mut self, place: RetainedSlot) -> Option<Entry> {
         let held = self.topics.at(place)?;
         if let Some(at) = held.due {
             self.due.remove(&(at, place));

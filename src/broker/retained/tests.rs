@@ -167,17 +167,17 @@ fn a_forward_ahead_of_the_set_is_shown_until_the_set_has_it() {
     let payload = |topic: &str| found(&store, topic, now).remove(topic);
     let is = |topic: &str, expected: &str| assert_eq!(payload(topic).as_deref(), Some(expected));
     learn(&store, &entry("a", b"1", None, 1), now);
-    store.show_ahead(&entry("a", b"3", None, 3), at(now));
+    store.expose_before_replication(&entry("a", b"3", None, 3), at(now));
     is("a", "3");
     learn(&store, &entry("a", b"2", None, 2), now);
     is("a", "3");
-    store.show_ahead(&entry("a", b"2", None, 2), at(now));
+    store.expose_before_replication(&entry("a", b"2", None, 2), at(now));
     is("a", "3");
     learn(&store, &entry("a", b"3", None, 3), now);
     learn(&store, &entry("a", b"4", None, 4), now);
     is("a", "4");
     // The topic is cleared, and the message that this clears arrives later.
-    store.show_ahead(&entry("a", b"", None, 6), at(now));
+    store.expose_before_replication(&entry("a", b"", None, 6), at(now));
     assert_eq!(
         store.stamp(Topic::new("a").expect("a topic name")),
         Stamp::at_ms(6),
@@ -189,7 +189,7 @@ fn a_forward_ahead_of_the_set_is_shown_until_the_set_has_it() {
     learn(&store, &entry("a", b"7", None, 7), now);
     is("a", "7");
     // If the entry of a message never arrives, its topic is reported.
-    store.show_ahead(&entry("b", b"9", None, 9), at(now));
+    store.expose_before_replication(&entry("b", b"9", None, 9), at(now));
     is("b", "9");
     assert!(store.take_overdue(now).is_empty());
     assert_eq!(store.take_overdue(now + Duration::from_secs(6)), [Box::from(*b"b")]);

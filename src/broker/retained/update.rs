@@ -75,8 +75,16 @@ impl RetainedMessages {
     /// Makes a forwarded message visible as retained, without waiting for the replicated set. Its origin has retained
     /// it at `stamp`.
     #[cold]
-    pub(crate) fn retain_ahead(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
-        self.show_ahead(&build_retained_entry(application, stamp, now), HybridTime::with_stamp(stamp, now));
+    pub(crate) fn retain_before_replication(
+        &self,
+        application: &ApplicationMessage<'_>,
+        stamp: Stamp,
+        now: Instant,
+    ) {
+        self.expose_before_replication(
+            &build_retained_entry(application, stamp, now),
+            HybridTime::now_at_least(stamp, now),
+        );
         self.publishes[1].fetch_add(1, Ordering::AcqRel);
     }
 
@@ -89,10 +97,15 @@ impl RetainedMessages {
     /// Checks a retained publish that was delivered concurrently with others. If the topic has a newer message,
     /// subscribers may have got that first, and are marked to get it again.
     #[cold]
-    pub(crate) fn handle_race(&self, application: &ApplicationMessage<'_>, stamp: Stamp, now: Instant) {
+    pub(crate) fn handle_concurrent_publish(
+        &self,
+        application: &ApplicationMessage<'_>,
+        stamp: Stamp,
+        now: Instant,
+    ) {
         let present = self.stamp(application.topic);
         if present > stamp {
-            self.kept.write().lapses.handle_other(
+            self.kept.write().lapses.handle_mismatched_delivery(
                 &build_retained_entry(application, stamp, now),
                 present,
                 now,
@@ -101,7 +114,7 @@ impl RetainedMessages {
     }
 
     /// Returns whether a topic's message, or its removal, has this stamp or a later one.
-    pub(crate) fn is_since(&self, topic: Topic<'_>, stamp: Stamp) -> bool {
+    pub(crate) fn is_changed_at_or_after(&self, topic: Topic<'_>, stamp: Stamp) -> bool {
         self.stamp(topic) >= stamp
     }
 
@@ -125,7 +138,7 @@ impl RetainedMessages {
 
     /// Does the periodic work for retained messages.
     pub(crate) fn tidy(&self, now: Instant) {
-        if self.has_outgrown(&self.context.limits()) {
+        if self.has_newly_exceeded_limits(&self.context.limits()) {
             let (messages, bytes) = (self.len(), self.bytes());
             tracing::warn!(
                 messages,
@@ -142,7 +155,7 @@ impl RetainedMessages {
                     cluster.sets.expire_retained(&expired, now);
                 }
                 if !overdue.is_empty() {
-                    cluster.sets.show_retained_anew(&overdue, now);
+                    cluster.sets.reload_retained_into_broker(&overdue, now);
                 }
             }
             None => expired.iter().for_each(|entry| self.hide(entry.key(), None)),

@@ -36,10 +36,15 @@ impl Routing {
     }
 
     /// Returns the text of a plain subscription that would read a queue or a history if the client made it now.
-    pub(crate) fn declared_since(&self, client: &Client, filter: &SubscriptionFilter) -> Option<String> {
+    pub(crate) fn text_if_now_queue_or_history(
+        &self,
+        client: &Client,
+        filter: &SubscriptionFilter,
+    ) -> Option<String> {
         as_unmounted_dollar_filter(client, filter).filter(|text| {
             filter.share.is_none()
-                && (self.reads_history(client, text) || self.jobs_name(client, text) != Ok(None))
+                && (self.reads_history(client, text)
+                    || self.queue_name_in_jobs_filter(client, text) != Ok(None))
         })
     }
 
@@ -56,7 +61,7 @@ impl Routing {
             self.permissions.tables.queues().keys().any(|name| !rest.contains('/') || rest.starts_with(name))
         };
         match () {
-            () if self.declared_since(client, filter).is_some() => None,
+            () if self.text_if_now_queue_or_history(client, filter).is_some() => None,
             () if is_group && self.queue_name(client, rest).is_some() => {
                 Some(HINT_SUBSCRIPTION_PREDATES_QUEUE)
             }

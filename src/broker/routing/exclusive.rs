@@ -115,7 +115,7 @@ impl Routing {
     pub(crate) fn adopt_exclusive(&self, client: &Arc<Client>, now: Instant) {
         let Some(cluster) = self.context.cluster().filter(|_| self.exclusive.on) else { return };
         for filter in non_shared_filters(client) {
-            if cluster.sets.move_exclusive(&filter, client.id(), now) {
+            if cluster.sets.take_over_exclusive_claim(&filter, client.id(), now) {
                 self.exclusive.holders.lock().insert(filter, client.clone());
             }
         }

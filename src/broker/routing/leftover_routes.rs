@@ -27,7 +27,7 @@ pub(crate) struct EndedSessionRoutes {
 
 impl Routing {
     /// Removes the subscriptions of an ended session. If it has many, some are left for
-    /// [`Routing::remove_leftovers`].
+    /// [`Routing::run_leftover_route_cleanup`].
     pub(crate) fn unroute_all(
         &self,
         client: &Arc<Client>,
@@ -48,7 +48,7 @@ impl Routing {
     }
 
     /// Removes the routes that ended sessions have left, for as long as the node runs.
-    pub async fn remove_leftovers(&self) {
+    pub async fn run_leftover_route_cleanup(&self) {
         loop {
             self.leftover_routes.are_there.notified().await;
             while self.remove_some_leftovers(LEFTOVER_ROUTES_PER_YIELD, clock::now()) {

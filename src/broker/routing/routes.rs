@@ -33,7 +33,7 @@ pub(crate) const EDGE_OPTIONS: SubscriptionOptions = SubscriptionOptions {
 impl Routing {
     /// Parses a filter as the client wrote it, and applies the mountpoint and the rewrite rules. Also returns whether
     /// the subscription is exclusive.
-    pub(crate) fn requested_filter(
+    pub(crate) fn resolve_requested_filter(
         &self,
         client: &Client,
         text: &str,
@@ -46,28 +46,35 @@ impl Routing {
             }
             // If no queue has this name, `$queue/FILTER` is a shared subscription, as in EMQX 5.
             Some(filter) => SubscriptionFilter::parse(&format!("$share/{QUEUE_SUBSCRIPTION_PREFIX}{filter}")),
-            None if let Some(name) = self.jobs_name(client, text)? => SubscriptionFilter::of_queue(name),
+            None if let Some(name) = self.queue_name_in_jobs_filter(client, text)? => {
+                SubscriptionFilter::of_queue(name)
+            }
             None => SubscriptionFilter::parse(text),
         }
         .map_err(invalid)?;
         if exclusive && requested.share.is_some()
-            || requested.share.is_some() && self.jobs_name(client, requested.filter.as_str()) != Ok(None)
+            || requested.share.is_some()
+                && self.queue_name_in_jobs_filter(client, requested.filter.as_str()) != Ok(None)
         {
             return Err(ReasonCode::TopicFilterInvalid);
         }
         if self.reads_history(client, requested.filter.as_str()) {
             (requested.share.is_none() && !exclusive).then_some(()).ok_or(ReasonCode::TopicFilterInvalid)?;
-            return Ok((self.renamed_replay(client, requested.filter)?.into(), false));
+            return Ok((self.rewrite_replay_filter(client, requested.filter)?.into(), false));
         }
         if requested.queue().is_some() {
             return Ok((requested, false));
         }
-        requested.filter = self.whole_filter(client, requested.filter)?;
+        requested.filter = self.mount_and_rewrite_filter(client, requested.filter)?;
         Ok((requested, exclusive))
     }
 
     /// Puts the client's mountpoint in front of a filter, and applies the `[[rewrite]]` rules.
-    fn whole_filter(&self, client: &Client, filter: TopicFilter) -> Result<TopicFilter, ReasonCode> {
+    fn mount_and_rewrite_filter(
+        &self,
+        client: &Client,
+        filter: TopicFilter,
+    ) -> Result<TopicFilter, ReasonCode> {
         let identity = client.lock().record.identity.clone();
         let filter = mounted_filter(identity.mountpoint(), filter)?;
         if !self.rewrite.concerns_subscriptions() || edge_name(client.id()).is_some() {
@@ -84,7 +91,7 @@ impl Routing {
     }
 
     /// Applies the `[[rewrite]]` rules to the FILTER of a subscription to a history. The result has to stay within the mountpoint.
-    fn renamed_replay(&self, client: &Client, replay: TopicFilter) -> Result<TopicFilter, ReasonCode> {
+    fn rewrite_replay_filter(&self, client: &Client, replay: TopicFilter) -> Result<TopicFilter, ReasonCode> {
         let Some(written) =
             ReplayRequest::parse(replay.as_str()).and_then(|it| TopicFilter::parse(it.filter?).ok())
         else {
@@ -92,7 +99,7 @@ impl Routing {
         };
         let (head, whole) = (
             &replay.as_str()[..replay.as_str().len() - written.as_str().len()],
-            self.whole_filter(client, written)?,
+            self.mount_and_rewrite_filter(client, written)?,
         );
         let own = whole.as_str().strip_prefix(client.lock().record.identity.mountpoint());
         own.and_then(|own| TopicFilter::parse(&format!("{head}{own}")).ok())
@@ -101,7 +108,7 @@ impl Routing {
 
     /// Returns the name in `$jobs/NAME/#`, if the client has such a queue. A worker cannot choose among the jobs, so any other filter
     /// than that of the queue is an error.
-    pub(super) fn jobs_name<'a>(
+    pub(super) fn queue_name_in_jobs_filter<'a>(
         &self,
         client: &Client,
         text: &'a str,
@@ -115,16 +122,18 @@ impl Routing {
     }
 
     /// Returns the topic filter to ask the authorization service (`acl_url`) about, without prefixes such as `$share/`.
-    pub(crate) fn filter_for_service<'a>(&self, client: &Client, text: &'a str) -> Cow<'a, str> {
+    pub(crate) fn filter_for_authz_service<'a>(&self, client: &Client, text: &'a str) -> Cow<'a, str> {
         let (text, _) = self.exclusive.split(text);
-        if let Some(read) = self.read_filter(client, text) {
+        if let Some(read) = self.replayed_topic_filter(client, text) {
             let mountpoint = client.lock().record.identity.mountpoint().len();
             return read.as_str()[mountpoint..].to_owned().into();
         }
         let shared = text.strip_prefix("$share/").and_then(|shared| shared.split_once('/'));
         let (group, filter) = match text.strip_prefix(QUEUE_SUBSCRIPTION_PREFIX) {
             Some(rest) => (ShareName::OF_QUEUES, self.queue_name(client, rest).unwrap_or(rest)),
-            None if let Ok(Some(name)) = self.jobs_name(client, text) => (ShareName::OF_QUEUES, name),
+            None if let Ok(Some(name)) = self.queue_name_in_jobs_filter(client, text) => {
+                (ShareName::OF_QUEUES, name)
+            }
             None => shared.unwrap_or(("", text)),
         };
         let of_queue = (group == ShareName::OF_QUEUES).then(|| self.queue_filter(client, filter)).flatten();
@@ -133,7 +142,7 @@ impl Routing {
 
     /// Returns the filter, with the mountpoint, of the topics that a subscription replays. `None` if it reads no
     /// history.
-    fn read_filter(&self, client: &Client, text: &str) -> Option<TopicFilter> {
+    fn replayed_topic_filter(&self, client: &Client, text: &str) -> Option<TopicFilter> {
         let request = ReplayRequest::parse(text).filter(|_| self.reads_history(client, text))?;
         let identity = client.lock().record.identity.clone();
         let recorded = self.router.history(request.history).map(|it| it.config.filter.clone());
@@ -190,7 +199,7 @@ impl Routing {
     }
 
     /// Replaces the options of these subscriptions, such as `restricted`, in the session and the router.
-    pub(crate) fn change_restrictions(
+    pub(crate) fn replace_subscription_options(
         &self,
         client: &Arc<Client>,
         changed: Vec<(SubscriptionFilter, MatchOptions)>,
@@ -214,13 +223,13 @@ impl Routing {
 
     /// Removes a subscription from the session and the router. Records the removal, so that a merge with an older state
     /// of the session does not bring the subscription back.
-    pub(crate) fn remove_subscription(
+    pub(crate) fn unsubscribe_and_log_for_merge(
         &self,
         client: &Arc<Client>,
         filter: &SubscriptionFilter,
         now: Instant,
     ) -> Result<(), ReasonCode> {
-        client.lock().record.lineage.note_changed(filter, false);
+        client.lock().record.lineage.note_subscription_changed(filter, false);
         self.drop_subscription(client, filter, now)
     }
 
@@ -259,7 +268,7 @@ impl Routing {
 
     /// Returns the reason why the client may not read everything that a subscription matches. `None` if it may, or if
     /// it is an automatic subscription.
-    pub(crate) fn restriction(
+    pub(crate) fn read_restriction_reason(
         &self,
         client: &Client,
         filter: &SubscriptionFilter,
@@ -272,17 +281,17 @@ impl Routing {
         let refusal = match filter.queue().map(|name| self.queue_filter(client, name)) {
             Some(Some(of_queue)) => check(&of_queue).err().map(|_| AclRefusal::PartOfQueue),
             Some(None) => Some(AclRefusal::PartOfQueue),
-            None => {
-                check(self.read_filter(client, filter.filter.as_str()).as_ref().unwrap_or(&filter.filter))
-                    .err()
-            }
+            None => check(
+                self.replayed_topic_filter(client, filter.filter.as_str()).as_ref().unwrap_or(&filter.filter),
+            )
+            .err(),
         }?;
         (!self.automatic_filters(client).contains(filter)).then_some(refusal)
     }
 
     /// Returns the subscriptions that the broker makes for a client: an edge's grant, or else `auto_subscribe`. A
     /// template is skipped if the client's identifier or user name cannot be filled into it.
-    pub(crate) fn automatic(&self, client: &Client) -> Vec<(String, SubscriptionOptions)> {
+    pub(crate) fn automatic_subscriptions(&self, client: &Client) -> Vec<(String, SubscriptionOptions)> {
         if let Some(name) = edge_name(client.id()) {
             let rights = self
                 .permissions
@@ -292,7 +301,7 @@ impl Routing {
             let Some(rights) = rights else { return Vec::new() };
             return rights
                 .topics
-                .downward()
+                .filters_to_edge()
                 .map(|(prefix, filter)| (format!("{prefix}{filter}"), EDGE_OPTIONS))
                 .collect();
         }
@@ -309,8 +318,8 @@ impl Routing {
 
     /// Returns the resolved filters of the client's automatic subscriptions, to which access rules do not apply.
     pub(crate) fn automatic_filters(&self, client: &Client) -> HashSet<SubscriptionFilter> {
-        let texts = self.automatic(client).into_iter();
-        texts.filter_map(|(text, _)| Some(self.requested_filter(client, &text).ok()?.0)).collect()
+        let texts = self.automatic_subscriptions(client).into_iter();
+        texts.filter_map(|(text, _)| Some(self.resolve_requested_filter(client, &text).ok()?.0)).collect()
     }
 }
 

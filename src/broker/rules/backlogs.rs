@@ -23,9 +23,9 @@ pub type StoredRow = (u64, Bytes);
 
 impl RuleRunner {
     /// Appends an encoded row to a sink's backlog. Returns the identifier under which a loss of the row is reported.
-    pub fn keep_row(&self, key: &Arc<SubscriptionFilter>, row: Bytes) -> Option<PublishId> {
+    pub fn append_sink_row(&self, key: &Arc<SubscriptionFilter>, row: Bytes) -> Option<PublishId> {
         let cluster = self.context.cluster()?;
-        let message = Arc::new(Message::of_row(row, clock::now()));
+        let message = Arc::new(Message::from_sink_row(row, clock::now()));
         let kept = cluster.shared.keep(SharedMessage::new(message, key.clone(), 0), None);
         if kept.is_first {
             self.begun.send_replace(());
@@ -34,11 +34,11 @@ impl RuleRunner {
     }
 
     /// Appends a row to the dead letters of a sink.
-    pub fn keep_dead_letter(&self, keys: &SinkBacklogKeys, row: Row, reason: &str) {
+    pub fn append_dead_letter(&self, keys: &SinkBacklogKeys, row: Row, reason: &str) {
         let reason = Some(reason[..reason.floor_char_boundary(DEAD_LETTER_REASON_BYTES_MAX)].to_owned());
         match (Row { reason, ..row }).encode() {
-            Ok(letter) => _ = self.keep_row(&keys.dead, letter.into()),
-            Err(_) => self.context.blocks.note_exit(
+            Ok(letter) => _ = self.append_sink_row(&keys.dead, letter.into()),
+            Err(_) => self.context.blocks.note_messages_removed(
                 BacklogRemovalReason::Loss(LossReason::Limit),
                 BacklogReceiver::Group(&keys.dead),
                 || CountedPublishIds::unnamed(1),
@@ -70,7 +70,8 @@ impl RuleRunner {
         else {
             return Vec::new();
         };
-        let (blocks, window) = (&self.context.blocks, 3 * self.context.blocks.budget().run_bytes());
+        let (blocks, window) =
+            (&self.context.blocks, 3 * self.context.blocks.budget().bytes_per_message_run());
         let next_run = |backlog: &mut crate::backlog::Backlog<_>| {
             if from > 0 {
                 backlog.unload(|run| run.last() < from);
@@ -96,7 +97,7 @@ impl RuleRunner {
     }
 
     /// Returns the sequence number of a backlog's newest row, or 0 if the backlog is empty.
-    pub fn newest_row_place(&self, key: &SubscriptionFilter) -> u64 {
+    pub fn newest_row_sequence(&self, key: &SubscriptionFilter) -> u64 {
         self.context.with_groups(|waiting| {
             let Some(backlog) = waiting.backlog(key) else { return 0 };
             let (loose, run) = (backlog.loose().back(), backlog.runs().next_back());
@@ -115,7 +116,7 @@ impl RuleRunner {
             let before = backlog.len();
             self.context
                 .blocks
-                .note_exit(exit, BacklogReceiver::Group(key), || backlog.publishes(0..=through));
+                .note_messages_removed(exit, BacklogReceiver::Group(key), || backlog.publishes(0..=through));
             backlog.remove_through(through.min(u64::MAX - 1), drop);
             before - backlog.len()
         };

@@ -73,7 +73,9 @@ impl RuleRunner {
         }
         let field = |name: &str| match name {
             "reason" => reason.label().into(),
-            _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(Some(client), name)),
+            _ => PublishFields(message)
+                .get(name)
+                .unwrap_or_else(|| self.node_or_client_field(Some(client), name)),
         };
         let event = RuleEvent::DeliveryDropped;
         self.run_all(

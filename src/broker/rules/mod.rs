@@ -73,7 +73,7 @@ impl RuleRunner {
 
     /// Returns whether an event has a rule.
     #[inline]
-    pub(super) fn listen_to(&self, event: RuleEvent) -> bool {
+    pub(super) fn has_rule_for_event(&self, event: RuleEvent) -> bool {
         self.events.load(Ordering::Relaxed) & 1 << event as u8 != 0
     }
 
@@ -81,7 +81,7 @@ impl RuleRunner {
     /// the properties of each publish.
     pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>, keeping: &[&str]) {
         let set = Arc::new(SqlRuleSet::new(rules, keeping, &self.set()));
-        self.storage.gate.sync_for_rows(!set.all().is_empty());
+        self.storage.gate.set_sync_for_rule_rows(!set.all().is_empty());
         let heard = RuleEvent::NAMED.into_iter().filter(|event| !set.of_event(*event).is_empty());
         self.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);
         *self.set.write() = set.clone();

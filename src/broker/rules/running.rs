@@ -61,7 +61,7 @@ impl RuleRunner {
             "edge_timestamp" => {
                 claim(EDGE_TIME_USER_PROPERTY).and_then(|time| time.parse::<u64>().ok()).into()
             }
-            _ => PublishFields(message).get(name).unwrap_or_else(|| self.field_of(from, name)),
+            _ => PublishFields(message).get(name).unwrap_or_else(|| self.node_or_client_field(from, name)),
         };
         let input = RuleInput::new(event, message.payload, &field, clock::cluster_ns())
             .with_births(&self.certificates);
@@ -86,13 +86,13 @@ impl RuleRunner {
     }
 
     /// Returns the last birth of the Sparkplug device in a topic.
-    pub(crate) fn last_birth(&self, topic: &str) -> Option<Arc<SparkplugBirth>> {
+    pub(crate) fn last_sparkplug_birth(&self, topic: &str) -> Option<Arc<SparkplugBirth>> {
         self.certificates.birth_for(topic, None)
     }
 
     /// Retries a dead letter: runs the current version of the failed SQL rule on the saved input, for this sink only.
     /// Returns `false` if the sink no longer has that rule.
-    pub fn run_again(&self, letter: &Row, sink: &str) -> bool {
+    pub fn rerun_rule_for_dead_letter(&self, letter: &Row, sink: &str) -> bool {
         let set = self.set();
         let rule = set.all().iter().find(|rule| rule.name == letter.rule());
         let Some((rule, event)) = rule.zip(letter.origin.failed_on) else { return false };
@@ -109,7 +109,7 @@ impl RuleRunner {
         let births = SparkplugBirthsAtTime(&self.certificates, letter.id.at_ns / 1_000_000);
         let input = RuleInput::new(event, payload.as_bytes().unwrap_or_default(), &field, letter.id.at_ns)
             .with_births(&births);
-        let mut ids = letter.id.derived();
+        let mut ids = letter.id.retry_row_ids();
         let _ = self.run_one(&rule, &input, origin, || ids.next().unwrap_or_default());
         !rule.sinks.is_empty()
     }
@@ -171,12 +171,12 @@ impl RuleRunner {
         if let Err(failure) = result {
             rule.counts.failed.fetch_add(1, Relaxed);
             (row.id, row.fields, row.origin.failed_on) = (next_id(), input.fields(), Some(input.event));
-            rule.sinks.iter().for_each(|keys| self.keep_dead_letter(keys, row.clone(), &failure.0));
+            rule.sinks.iter().for_each(|keys| self.append_dead_letter(keys, row.clone(), &failure.0));
             return Err(failure);
         }
         rule.counts.rows.fetch_add(rows.len() as u64, Relaxed);
         for keys in &rule.sinks {
-            for name in rows.iter().filter_map(|row| self.keep_row(&keys.rows, row.clone())) {
+            for name in rows.iter().filter_map(|row| self.append_sink_row(&keys.rows, row.clone())) {
                 trace_publish_identity(name, keys.rows.filter.as_str(), input.payload);
             }
         }
@@ -184,7 +184,7 @@ impl RuleRunner {
     }
 
     /// Returns the value of an SQL field that describes the node or the client, such as `node` or `clientid`.
-    pub(super) fn field_of(&self, client: Option<&Client>, name: &str) -> Value {
+    pub(super) fn node_or_client_field(&self, client: Option<&Client>, name: &str) -> Value {
         match client {
             _ if name == "node" => self.context.node_name().into(),
             Some(client) if name == "clientid" => Some(client.own_id()).filter(|id| !id.is_empty()).into(),

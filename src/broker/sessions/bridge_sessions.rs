@@ -44,12 +44,12 @@ impl Sessions {
     }
 
     /// Drops the queued messages of a session whose topics are not wanted. Returns their number.
-    pub fn keep_queued(&self, id: &str, is_wanted: impl Fn(Topic<'_>) -> bool) -> usize {
+    pub fn retain_queued_by_topic(&self, id: &str, is_wanted: impl Fn(Topic<'_>) -> bool) -> usize {
         let Some(client) = self.find(id) else { return 0 };
         let mut state = client.lock();
         let taken =
             state.session.take_queued(|queued| !Topic::new(queued.message.topic()).is_ok_and(&is_wanted));
-        state.session.doubt_runs();
+        state.session.recheck_runs_on_load();
         state.note_unsaved();
         taken.len()
     }

@@ -87,9 +87,13 @@ impl Sessions {
 
     /// Returns the clients with a session on this node, connected or not, in no order. The node's internal clients,
     /// such as bridges, are left out, because they are not moved.
-    pub fn residents(&self) -> Vec<Arc<Client>> {
+    pub fn non_internal_clients(&self) -> Vec<Arc<Client>> {
         let clients = self.registry.clients();
-        clients.filter(|client| client.is_asleep() || !client.lock().record.identity.is_node()).collect()
+        clients
+            .filter(|client| {
+                client.is_packed_offline() || !client.lock().record.identity.is_internal_client()
+            })
+            .collect()
     }
 
     pub(super) fn assign_client_id(&self) -> String {
@@ -111,7 +115,7 @@ impl Sessions {
 
     /// Makes all persistent sessions record their changes for a later merge, because the keeper may continue them from
     /// its replica meanwhile.
-    pub fn expect_stale_sessions(&self) {
+    pub fn start_all_merge_logs(&self) {
         let Some(cluster) = self.context.cluster() else { return };
         // Packed offline sessions are not visited here. They check this mark, and start recording, when they are
         // unpacked.
@@ -120,7 +124,7 @@ impl Sessions {
             let mut state = client.lock();
             if state.is_stored() {
                 let ClientState { record, session, .. } = &mut *state;
-                record.lineage.begin_notes(session);
+                record.lineage.start_merge_log(session);
             }
         }
     }
@@ -134,7 +138,7 @@ impl Sessions {
                 return; // A stale session is expected again.
             }
             let ClientState { record, session, .. } = &mut *state;
-            if record.lineage.end_notes(session, &record.subscriptions) {
+            if record.lineage.stop_merge_log(session, &record.subscriptions) {
                 state.note_record_unsaved();
             }
         }

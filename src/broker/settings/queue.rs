@@ -116,8 +116,10 @@ impl RawQueueConfig {
             let checked = |count| u16::try_from(count).ok().filter(|count| *count > 0);
             count.map(|count| checked(count).ok_or(format!("{key} is from 1 to {}", u16::MAX))).transpose()
         };
-        let (default, max_age) =
-            (QueueLimits::default(), ConfigDuration::or_secs("max_age", self.max_age, self.max_age_secs)?);
+        let (default, max_age) = (
+            QueueLimits::default(),
+            ConfigDuration::span_or_secs_key("max_age", self.max_age, self.max_age_secs)?,
+        );
         let limits = QueueLimits {
             max_age_secs: max_age.map_or(default.max_age_secs, |age| age.as_secs()),
             max_bytes: self.max_bytes.map(|size| size.0),

@@ -19,21 +19,24 @@ const EMPTY_GROUP_TIMEOUT: Duration = Duration::from_secs(10);
 impl ShareGroups {
     /// Gives the oldest messages of a group's backlog to members with room. Returns the next run (a range of messages
     /// outside memory) to load and pass to [`BrokerContext::handle_group_loaded`]. Only one task calls this.
-    pub fn give_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<MessageRun> {
+    pub fn dispatch_backlog(&self, share: &Arc<SubscriptionFilter>, now: Instant) -> Option<MessageRun> {
         // A backlog without a group name belongs to a sink, which takes its rows itself.
         share.share.as_ref()?;
         if share.queue().is_some() {
-            self.queues.note_jobs(share);
+            self.queues.note_jobs_available(share);
             return None;
         }
         // Deliver nothing until this node knows whether its keeper has taken the backlog over.
-        let cluster = self.context.cluster().filter(|cluster| !cluster.replicas.awaits_notice(now))?;
+        let cluster =
+            self.context.cluster().filter(|cluster| !cluster.replicas.awaits_takeover_notice(now))?;
         let shared = &cluster.shared;
         let Some(group) = self.group(share) else {
             // The group does not end while a node is unreachable, because a member may have moved to that node.
             match cluster.context.reaches_all() {
                 true => shared.with_backlogs(|it| it.note_no_member(share, now + EMPTY_GROUP_TIMEOUT, now)),
-                false => shared.with_backlogs(|it| it.await_member(share, now + EMPTY_GROUP_TIMEOUT)),
+                false => {
+                    shared.with_backlogs(|it| it.keep_for_member_until(share, now + EMPTY_GROUP_TIMEOUT))
+                }
             }
             return None;
         };
@@ -43,7 +46,7 @@ impl ShareGroups {
         {
             let (place, room) = (entry.place, self.room(&group, entry.message.qos));
             let kept = SharedMessage { share: share.clone(), entry };
-            if self.give_kept(&group, kept, room, None, &mut batch).is_some() {
+            if self.dispatch_stored_message(&group, kept, room, None, &mut batch).is_some() {
                 break;
             }
             // The message leaves the backlog only after its delivery, so that no new publish overtakes it.

@@ -43,7 +43,7 @@ impl ShareGroups {
     }
 
     /// Returns a group that `is_it` accepts, among those whose last member has recently left with DISCONNECT.
-    pub(super) fn closed_group(
+    pub(super) fn find_cleanly_ended_group(
         &self,
         is_it: impl Fn(&SubscriptionFilter) -> bool,
         now: Instant,
@@ -53,7 +53,7 @@ impl ShareGroups {
 
     /// Returns how to account for an unacknowledged message that no other member can get: as a regular end if the
     /// group's last member has left with DISCONNECT, otherwise as a possible loss.
-    pub(crate) fn exit_without_member(&self, share: &SubscriptionFilter) -> BacklogRemovalReason {
+    pub(crate) fn drop_outcome_without_member(&self, share: &SubscriptionFilter) -> BacklogRemovalReason {
         match self.closed.0.lock().get(share, clock::now()) {
             Some(()) => BacklogRemovalReason::End(NoLongerOwedReason::SessionEnded),
             None => BacklogRemovalReason::PossibleLoss(LossReason::NoMember),

@@ -63,11 +63,11 @@ impl ShareGroups {
             let Some(token) = queued.token.as_ref().filter(|token| !token.is_lease()) else { continue };
             let share = token.share();
             let Some(group) = self.group(share).filter(|_| !queued.message.is_expired(batch.now)) else {
-                self.note_unwanted_share(share, &queued.message, batch.now);
+                self.note_undeliverable_message(share, &queued.message, batch.now);
                 token.consume();
                 continue;
             };
-            let key = self.choice_key(queued.message.topic(), None);
+            let key = self.member_selection_hash(queued.message.topic(), None);
             let delivered = PublishFrames::with_message(&queued.message, batch.now, |frames| {
                 !group.is_queue()
                     && GroupDeliveryAttempt::new(
@@ -93,14 +93,14 @@ impl ShareGroups {
 
     /// Notes that no member gets a message: it has expired, or its group has ended with the last member (MQTT 5.0, 4.8.2).
     /// The message has come back from a member, which may have got it.
-    fn note_unwanted_share(&self, share: &SubscriptionFilter, message: &Message, now: Instant) {
+    fn note_undeliverable_message(&self, share: &SubscriptionFilter, message: &Message, now: Instant) {
         let exit = match message.is_expired(now) {
             true => BacklogRemovalReason::End(NoLongerOwedReason::Expired),
-            false => self.exit_without_member(share),
+            false => self.drop_outcome_without_member(share),
         };
-        self.context
-            .blocks
-            .note_exit(exit, BacklogReceiver::Group(share), || CountedPublishIds::one(message.publish));
+        self.context.blocks.note_messages_removed(exit, BacklogReceiver::Group(share), || {
+            CountedPublishIds::one(message.publish)
+        });
     }
 
     /// Chooses a member for each group that a publish matches. Returns the deliveries to forward to other nodes.
@@ -116,8 +116,8 @@ impl ShareGroups {
     ) -> GroupDeliveriesToForward {
         let mut frames = PublishFrames::new(application, batch.now);
         frames.set_message(message);
-        publish.inspect(|publish| frames.set_publish(*publish));
-        let key = self.choice_key(application.topic.as_str(), from);
+        publish.inspect(|publish| frames.set_publish_id(*publish));
+        let key = self.member_selection_hash(application.topic.as_str(), from);
         let mut shares = Vec::new();
         for group in &matches.groups {
             if group.is_queue() {
@@ -153,7 +153,9 @@ impl ShareGroups {
                             BacklogRemovalReason::Loss(LossReason::Limit),
                             BacklogReceiver::Group(&group.share),
                         );
-                        self.context.blocks.note_exit(exit, receiver, || CountedPublishIds::one(publish));
+                        self.context
+                            .blocks
+                            .note_messages_removed(exit, receiver, || CountedPublishIds::one(publish));
                     }
                 }
                 // No publisher waits for another site, so the message is stored before it goes there.
@@ -171,7 +173,7 @@ impl ShareGroups {
                 }
                 MemberOfferOutcome::Waits => {
                     if keep(None).has_sealed {
-                        self.storage.wait_if_congested(batch);
+                        self.storage.delay_ack_if_disk_congested(batch);
                     }
                     batch.note_change(&self.storage.gate, true);
                 }
@@ -190,9 +192,11 @@ impl ShareGroups {
         let left = match self.group(&kept.share) {
             Some(group) if group.is_queue() => Some(kept),
             // Ignore the members' room: returned messages have fitted into a member's queue before, so they are few.
-            Some(group) => self.give_kept(&group, kept, GroupMemberCapacity::unlimited(), except, batch),
+            Some(group) => {
+                self.dispatch_stored_message(&group, kept, GroupMemberCapacity::unlimited(), except, batch)
+            }
             None if self.has_backlog(&kept.share) => Some(kept),
-            None => return self.note_unwanted_share(&kept.share, &kept.entry.message, batch.now),
+            None => return self.note_undeliverable_message(&kept.share, &kept.entry.message, batch.now),
         };
         if let Some(mut kept) = left {
             self.context.cluster().inspect(|it| it.shared.with_backlogs(|it| it.note_returned(&mut kept)));
@@ -201,7 +205,7 @@ impl ShareGroups {
     }
 
     /// Gives a message that this node keeps to a member with room. Returns the message if it has to wait.
-    pub(super) fn give_kept(
+    pub(super) fn dispatch_stored_message(
         &self,
         group: &ShareGroup<Subscriber>,
         kept: SharedMessage,
@@ -232,14 +236,14 @@ impl ShareGroups {
                 batch.count_delivered(SessionDeliveryOutcome::Dropped(reason), message.qos)
             }
             MemberOfferOutcome::Forward(incarnation_id, peer) => {
-                self.forward_kept(kept, &incarnation_id, peer, batch.now)
+                self.forward_stored_message(kept, &incarnation_id, peer, batch.now)
             }
         }
         None
     }
 
     /// Sends a message that this node keeps to another node, which chooses a member.
-    pub(super) fn forward_kept(
+    pub(super) fn forward_stored_message(
         &self,
         mut kept: SharedMessage,
         to: &IncarnationId,
@@ -249,9 +253,9 @@ impl ShareGroups {
         let Some(cluster) = self.context.cluster() else { return };
         let (share, key, message) = (kept.share.clone(), kept.entry.key, kept.entry.message.clone());
         // If this node does not wait for the peer's confirmations, the kept message stays on disk while it is out.
-        let receipts = peer.is_awaited().then(|| kept.entry.take_receipts());
+        let receipts = peer.is_awaited().then(|| kept.entry.take_receipt_factory());
         let copy = self.keep(kept, Some(to)).copy;
-        cluster.streams.forward_share(
+        cluster.streams.forward_to_shared_group(
             peer,
             OwnedGroupDelivery { share, key, copy },
             message,
@@ -262,7 +266,7 @@ impl ShareGroups {
 
     /// Gives a shared message that its origin has forwarded to one of the group's members on this node. Returns `false`
     /// if the message goes back to the origin.
-    pub(crate) fn deliver_share(
+    pub(crate) fn deliver_forwarded_to_member(
         &self,
         application: &ApplicationMessage<'_>,
         publish: PublishId,
@@ -287,14 +291,14 @@ impl ShareGroups {
             if share.copy == 0 {
                 return true;
             }
-            let Some(closed) = self.closed_group(is_it, batch.now) else {
+            let Some(closed) = self.find_cleanly_ended_group(is_it, batch.now) else {
                 origin.report(share.copy, SharedDeliveryOutcome::Returned);
                 return false;
             };
             let exit = BacklogRemovalReason::End(NoLongerOwedReason::SessionEnded);
-            self.context
-                .blocks
-                .note_exit(exit, BacklogReceiver::Group(&closed), || CountedPublishIds::one(Some(publish)));
+            self.context.blocks.note_messages_removed(exit, BacklogReceiver::Group(&closed), || {
+                CountedPublishIds::one(Some(publish))
+            });
             origin.report(share.copy, SharedDeliveryOutcome::Consumed);
             return true;
         };
@@ -303,9 +307,15 @@ impl ShareGroups {
             copy => Arc::new(DeliveryToken::of_copy(group.share.clone(), origin.clone(), copy)),
         };
         let mut frames = PublishFrames::new(application, batch.now);
-        frames.set_publish(publish);
-        let mut offer =
-            GroupDeliveryAttempt::new(self, &mut frames, share.key, &token, self.room_here(group), batch);
+        frames.set_publish_id(publish);
+        let mut offer = GroupDeliveryAttempt::new(
+            self,
+            &mut frames,
+            share.key,
+            &token,
+            self.local_member_capacity(group),
+            batch,
+        );
         let mut result = offer.give_connected(group);
         // Members without room may now get the message, too: the origin already limits how much it sends here.
         offer.room = GroupMemberCapacity::unlimited();
@@ -313,11 +323,11 @@ impl ShareGroups {
             result = offer.give_connected(group);
         }
         // Try offline members if none is connected elsewhere, or if access rules may have excluded the connected ones.
-        if result.is_err() && (group.is_restricted() || !self.is_connected_elsewhere(group)) {
+        if result.is_err() && (group.is_any_member_read_restricted() || !self.is_connected_elsewhere(group)) {
             result = offer.give_offline(group);
         }
         let is_denied = offer.is_denied;
-        if is_denied && result.is_err() && !group.has_unrestricted() {
+        if is_denied && result.is_err() && !group.has_full_access_member() {
             // Drop the message: no member here may read it, and no node has a member with unrestricted access.
             token.consume();
             return true;
@@ -368,7 +378,7 @@ impl ShareGroups {
             }
             // A member in an unreachable site is probably still connected, and may return sooner than an offline one.
             let is_connected_afar = |it: &PeerGroupMembers| {
-                it.members.unrestricted().connected > 0
+                it.members.with_full_read_access().connected > 0
                     && !is_near(it.peer)
                     && !admits(ShareTarget::Peer(it.peer))
             };
@@ -384,24 +394,27 @@ impl ShareGroups {
             // Members of this site come first.
             let is_here = |target| !matches!(target, ShareTarget::Peer(index) if !is_near(index));
             let has_near = |it: &PeerGroupMembers| {
-                count(&it.members.unrestricted()) > 0
+                count(&it.members.with_full_read_access()) > 0
                     && is_near(it.peer)
                     && admits(ShareTarget::Peer(it.peer))
             };
             let stays = is_local
                 || has_sites
-                    && (count(&group.members().unrestricted()) > 0 || group.peers().iter().any(has_near));
+                    && (count(&group.members().with_full_read_access()) > 0
+                        || group.peers().iter().any(has_near));
             let admits = |target| admits(target) && (!stays || is_here(target));
             // If the strategy assigns the message to one fixed member, the message waits for it even if it is full.
             let may_get = |room: &GroupMemberCapacity, target| {
-                admits(target) && (choice.is_firm() || !room.is_full(target))
+                admits(target) && (choice.is_pinned_to_one_member() || !room.is_full(target))
             };
             let mut chosen = group.choose_node(choice, count, |target| may_get(&offer.room, target));
             if chosen == Some(ShareTarget::Here) {
                 let delivered = if durable { offer.give_offline(group) } else { offer.give_connected(group) };
                 match delivered {
                     Ok(()) => return MemberOfferOutcome::Delivered,
-                    Err(_) if offer.is_full && choice.is_firm() => return MemberOfferOutcome::Waits,
+                    Err(_) if offer.is_full && choice.is_pinned_to_one_member() => {
+                        return MemberOfferOutcome::Waits;
+                    }
                     Err(why) => reason = why,
                 }
                 let elsewhere = |target| target != ShareTarget::Here && may_get(&offer.room, target);
@@ -432,8 +445,10 @@ impl ShareGroups {
         self.note_presence(client, batch.now);
         // The client may have left the group meanwhile and still have its messages.
         let shares = client.lock().session.shares();
-        let others: HashSet<_> =
-            shares.into_iter().filter(|share| share.queue().is_some() || self.has_connected(share)).collect();
+        let others: HashSet<_> = shares
+            .into_iter()
+            .filter(|share| share.queue().is_some() || self.has_any_connected_member(share))
+            .collect();
         if others.is_empty() {
             return;
         }

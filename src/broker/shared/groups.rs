@@ -32,7 +32,7 @@ impl ShareGroups {
 
     /// Tells the client's groups that its connection has opened or closed. Returns the client's shared subscriptions.
     pub(crate) fn note_presence(&self, client: &Arc<Client>, now: Instant) -> Vec<SubscriptionFilter> {
-        let _changing = client.change_subscriptions();
+        let _changing = client.lock_subscription_changes();
         let state = client.lock();
         let connected = state.attachment.is_some();
         let shared = state.record.subscriptions.keys().filter(|filter| filter.share.is_some());
@@ -58,7 +58,7 @@ impl ShareGroups {
     pub(crate) fn take_shared(&self, state: &mut ClientGuard<'_>) -> Vec<QueuedMessage> {
         let shares = state.session.shares();
         let taken = if shares.is_empty() { Vec::new() } else { state.session.take_shared(&shares) };
-        state.session.consume_in_delivery();
+        state.session.settle_inflight_messages();
         taken
     }
 
@@ -87,7 +87,7 @@ impl ShareGroups {
     }
 
     /// Returns whether the group has a connected member on any node.
-    pub(crate) fn has_connected(&self, share: &SubscriptionFilter) -> bool {
+    pub(crate) fn has_any_connected_member(&self, share: &SubscriptionFilter) -> bool {
         self.group(share)
             .is_some_and(|group| !group.connected.is_empty() || self.is_connected_elsewhere(&group))
     }
@@ -102,10 +102,10 @@ impl ShareGroups {
         GroupMemberSelector { strategy: self.strategy, key, me }
     }
 
-    pub(super) fn choice_key(&self, topic: &str, from: Option<&Client>) -> u64 {
+    pub(super) fn member_selection_hash(&self, topic: &str, from: Option<&Client>) -> u64 {
         match self.strategy {
-            Strategy::HashClient => GroupMemberSelector::key_of(from.map_or("", Client::id)),
-            Strategy::HashTopic => GroupMemberSelector::key_of(topic),
+            Strategy::HashClient => GroupMemberSelector::affinity_key_of(from.map_or("", Client::id)),
+            Strategy::HashTopic => GroupMemberSelector::affinity_key_of(topic),
             Strategy::Random | Strategy::RoundRobin | Strategy::LocalFirst | Strategy::Sticky => 0,
         }
     }

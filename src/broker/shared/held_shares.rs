@@ -57,7 +57,7 @@ impl OfflineMemberSearches {
         groups.extract_if(|_, search| search.next <= now).collect()
     }
 
-    fn look_again(&self, share: SubscriptionFilter, since: Instant, now: Instant) {
+    fn reschedule_search(&self, share: SubscriptionFilter, since: Instant, now: Instant) {
         if now.saturating_duration_since(since) < OFFLINE_MEMBER_SEARCH_TIMEOUT {
             self.0
                 .lock()
@@ -70,11 +70,15 @@ impl OfflineMemberSearches {
 impl ShareGroups {
     /// Gives messages that wait with members without a connection to connected members. Call this when a member of
     /// these shared subscriptions has connected.
-    pub(crate) fn give_held(&self, shares: &[SubscriptionFilter], batch: &mut FlushAndMetricsBatch) {
+    pub(crate) fn reassign_from_offline_members(
+        &self,
+        shares: &[SubscriptionFilter],
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         for share in shares {
-            self.search_held(share.clone(), batch.now, batch);
+            self.search_offline_members(share.clone(), batch.now, batch);
             match share.queue() {
-                Some(_) => self.queues.note_worker(share),
+                Some(_) => self.queues.note_worker_connected(share),
                 None => self.group(share).into_iter().for_each(|group| self.crowded.note(&group, batch.now)),
             }
             self.context.cluster().inspect(|cluster| cluster.shared.note_room(share));
@@ -82,21 +86,26 @@ impl ShareGroups {
     }
 
     /// Moves messages from offline to connected members, in the groups whose next search is due.
-    pub(crate) fn reassign_held_shares(&self, batch: &mut FlushAndMetricsBatch) {
+    pub(crate) fn run_due_offline_member_searches(&self, batch: &mut FlushAndMetricsBatch) {
         for (share, search) in self.held.take_due(batch.now) {
-            self.search_held(share, search.since, batch);
+            self.search_offline_members(share, search.since, batch);
         }
     }
 
-    fn search_held(&self, share: SubscriptionFilter, since: Instant, batch: &mut FlushAndMetricsBatch) {
-        match self.take_held(&share, batch) {
+    fn search_offline_members(
+        &self,
+        share: SubscriptionFilter,
+        since: Instant,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
+        match self.move_offline_members_messages(&share, batch) {
             OfflineMemberSearchResult::Nothing => {}
-            OfflineMemberSearchResult::Some => self.held.look_again(share, batch.now, batch.now),
-            OfflineMemberSearchResult::Unreachable => self.held.look_again(share, since, batch.now),
+            OfflineMemberSearchResult::Some => self.held.reschedule_search(share, batch.now, batch.now),
+            OfflineMemberSearchResult::Unreachable => self.held.reschedule_search(share, since, batch.now),
         }
     }
 
-    fn take_held(
+    fn move_offline_members_messages(
         &self,
         share: &SubscriptionFilter,
         batch: &mut FlushAndMetricsBatch,
@@ -112,11 +121,11 @@ impl ShareGroups {
         let mut found = OfflineMemberSearchResult::Nothing;
         // The member that disconnected last has the oldest messages.
         for member in group.offline.iter().rev() {
-            if !member.subscriber.lock().session.has_shared(share) {
+            if !member.subscriber.lock().session.has_transferable_messages(share) {
                 continue;
             }
             // Stop if no connected member can take messages: the next offline member's newer ones must not overtake.
-            if !self.takes_held(&group) {
+            if !self.connected_member_has_room(&group) {
                 return if group.connected.is_empty() {
                     OfflineMemberSearchResult::Unreachable
                 } else {
@@ -137,7 +146,9 @@ impl ShareGroups {
                 drop(state);
                 self.pass_on(taken, batch);
                 // Messages that no connected member may read have returned to this member.
-                if group.is_restricted() && member.subscriber.lock().session.has_shared(share) {
+                if group.is_any_member_read_restricted()
+                    && member.subscriber.lock().session.has_transferable_messages(share)
+                {
                     return OfflineMemberSearchResult::Unreachable;
                 }
             }
@@ -146,7 +157,7 @@ impl ShareGroups {
     }
 
     /// Returns whether a connected member can take messages now.
-    fn takes_held(&self, group: &ShareGroup<Subscriber>) -> bool {
+    fn connected_member_has_room(&self, group: &ShareGroup<Subscriber>) -> bool {
         let is_ready = |member: &ShareMember<Subscriber>| {
             member.subscriber.lock().session.is_ready_for(QoS::AtLeastOnce)
         };

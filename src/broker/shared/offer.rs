@@ -65,11 +65,13 @@ impl<'a, 'f> GroupDeliveryAttempt<'a, 'f> {
         }
         let first = group.choose_member(self.choice, members);
         let in_turn = || members[first..].iter().chain(&members[..first]);
-        let is_firm = self.choice.is_firm();
-        if !is_firm && self.give(in_turn(), Session::is_ready_for, DropReason::Offline).is_ok() {
+        let is_firm = self.choice.is_pinned_to_one_member();
+        if !is_firm
+            && self.give_to_first_eligible(in_turn(), Session::is_ready_for, DropReason::Offline).is_ok()
+        {
             return Ok(());
         }
-        self.queue(in_turn(), |session, _| session.negotiated().is_some(), is_firm)?;
+        self.enqueue_for_first_with_room(in_turn(), |session, _| session.negotiated().is_some(), is_firm)?;
         self.crowded.note(group, self.batch.now);
         Ok(())
     }
@@ -81,7 +83,7 @@ impl<'a, 'f> GroupDeliveryAttempt<'a, 'f> {
         if self.frames.message().size() > limit as usize {
             return Err(DropReason::PacketTooLarge);
         }
-        self.give(std::iter::once(member), |_, _| true, DropReason::Offline)
+        self.give_to_first_eligible(std::iter::once(member), |_, _| true, DropReason::Offline)
     }
 
     /// Queues the message in a session without a connection. This is the session that was disconnected last, which may
@@ -91,14 +93,17 @@ impl<'a, 'f> GroupDeliveryAttempt<'a, 'f> {
         if members.is_empty() {
             return Err(DropReason::Offline);
         }
-        let first =
-            if self.choice.is_firm() { group.choose_member(self.choice, members) } else { members.len() - 1 };
+        let first = if self.choice.is_pinned_to_one_member() {
+            group.choose_member(self.choice, members)
+        } else {
+            members.len() - 1
+        };
         let in_turn = members[..=first].iter().rev().chain(members[first + 1..].iter().rev());
-        self.queue(in_turn, |_, qos| qos > QoS::AtMostOnce, true)
+        self.enqueue_for_first_with_room(in_turn, |_, qos| qos > QoS::AtMostOnce, true)
     }
 
-    /// Like [`GroupDeliveryAttempt::give`], but skips members whose queues are full. With `is_firm`, stops at the first full member.
-    fn queue<'m>(
+    /// Like [`GroupDeliveryAttempt::give_to_first_eligible`], but skips members whose queues are full. With `is_pinned_to_one_member`, stops at the first full member.
+    fn enqueue_for_first_with_room<'m>(
         &mut self,
         members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
         is_fit: fn(&Session, QoS) -> bool,
@@ -113,7 +118,7 @@ impl<'a, 'f> GroupDeliveryAttempt<'a, 'f> {
                 }
                 continue;
             }
-            match self.give(std::iter::once(member), is_fit, reason) {
+            match self.give_to_first_eligible(std::iter::once(member), is_fit, reason) {
                 Ok(()) => return Ok(()),
                 Err(why) => reason = why,
             }
@@ -123,7 +128,7 @@ impl<'a, 'f> GroupDeliveryAttempt<'a, 'f> {
 
     /// Gives the message to the first of these members that `is_fit` accepts and whose limits allow it. The error is the
     /// reason of the last member that dropped it, or else `reason`.
-    fn give<'m>(
+    fn give_to_first_eligible<'m>(
         &mut self,
         members: impl Iterator<Item = &'m ShareMember<Subscriber>>,
         is_fit: fn(&Session, QoS) -> bool,

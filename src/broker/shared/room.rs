@@ -9,9 +9,9 @@ use crate::codec::packet::QoS;
 use crate::router::{PeerGroupMembers, PeerIndex, ShareGroup, ShareTarget};
 use crate::session::Session;
 
-/// The bytes that a group's members may have queued together, in multiples of `run_bytes` (a backlog's paging unit).
+/// The bytes that a group's members may have queued together, in multiples of `bytes_per_message_run` (a backlog's paging unit).
 const GROUP_QUEUE_PAGING_UNITS_MAX: usize = 8;
-/// However large a group is, each member may queue `run_bytes` (a backlog's paging unit) divided by this number.
+/// However large a group is, each member may queue `bytes_per_message_run` (a backlog's paging unit) divided by this number.
 const GROUP_MEMBER_QUEUE_MIN_DIVISOR: usize = 16;
 
 /// The limits that decide whether a group's members, here and on other nodes, may be given another message.
@@ -44,14 +44,14 @@ impl GroupMemberCapacity {
 
 impl ShareGroups {
     /// Returns how many bytes each of the group's members on this node may have queued.
-    pub(super) fn room_here(&self, group: &ShareGroup<Subscriber>) -> GroupMemberCapacity {
+    pub(super) fn local_member_capacity(&self, group: &ShareGroup<Subscriber>) -> GroupMemberCapacity {
         let (blocks, cluster) = (&self.context.blocks, self.context.cluster());
         let members = group.peers().iter().map(|peer| peer.members.connected as usize).sum::<usize>();
-        let (run_bytes, members) = (blocks.budget().run_bytes(), members + group.connected.len());
+        let (run_bytes, members) = (blocks.budget().bytes_per_message_run(), members + group.connected.len());
         let (whole, least) =
             (GROUP_QUEUE_PAGING_UNITS_MAX * run_bytes, run_bytes / GROUP_MEMBER_QUEUE_MIN_DIVISOR);
         let is_short = blocks.loose_bytes() + cluster.map_or(0, |it| it.shared.held_bytes())
-            > blocks.budget().loose_max();
+            > blocks.budget().bytes_outside_blocks_max();
         let offline = if is_short { least } else { whole };
         GroupMemberCapacity { connected: (whole / members.max(1)).max(least), offline, full: SmallVec::new() }
     }
@@ -60,11 +60,12 @@ impl ShareGroups {
     pub(super) fn room(&self, group: &ShareGroup<Subscriber>, qos: QoS) -> GroupMemberCapacity {
         // If access rules restrict members, avoid the backlog: a message that only an offline member may read would
         // block the messages behind it.
-        let may_wait = qos != QoS::AtMostOnce && !group.is_restricted();
-        let Some(cluster) = self.context.cluster().filter(|it| may_wait && !it.shared.is_limited()) else {
+        let may_wait = qos != QoS::AtMostOnce && !group.is_any_member_read_restricted();
+        let Some(cluster) = self.context.cluster().filter(|it| may_wait && !it.shared.has_message_limit())
+        else {
             return GroupMemberCapacity::unlimited();
         };
-        let mut room = self.room_here(group);
+        let mut room = self.local_member_capacity(group);
         if group.peers().is_empty() {
             return room;
         }

@@ -15,20 +15,20 @@ use crate::topic::SubscriptionFilter;
 
 impl SubscriptionManager {
     /// Subscribes all connected clients again to those plain filters that name a newly declared queue or history.
-    pub fn renew_all_premature(self: &Arc<Self>, now: Instant) {
+    pub fn resubscribe_all_newly_declared(self: &Arc<Self>, now: Instant) {
         let mut batch = FlushAndMetricsBatch::new(now);
         for client in self.sessions.awake() {
             let epoch =
                 Some(client.lock()).filter(|state| state.attachment.is_some()).map(|state| state.epoch);
             if let Some(epoch) = epoch {
-                self.renew_premature(&client, epoch, &mut batch);
+                self.resubscribe_newly_declared(&client, epoch, &mut batch);
             }
         }
         batch.finish(&self.context.metrics);
     }
 
     /// Subscribes a client again to each plain filter that now names a queue or a history.
-    pub(crate) fn renew_premature(
+    pub(crate) fn resubscribe_newly_declared(
         self: &Arc<Self>,
         client: &Arc<Client>,
         epoch: u64,
@@ -44,7 +44,7 @@ impl SubscriptionManager {
                 .map(|(it, options)| (it.clone(), *options)),
         );
         for (filter, MatchOptions { qos, no_local, retain_as_published, identifier, .. }) in candidates {
-            let Some(text) = self.routing.declared_since(client, &filter) else { continue };
+            let Some(text) = self.routing.text_if_now_queue_or_history(client, &filter) else { continue };
             let options = SubscriptionOptions {
                 qos,
                 no_local,
@@ -61,8 +61,10 @@ impl SubscriptionManager {
             );
             // End the old plain subscription, unless the new one has replaced it under the same filter (a history read
             // without a mountpoint). If the client has reconnected, its new connection repeats the renewal.
-            let changing = client.change_subscriptions();
-            if self.routing.declared_since(client, &filter).is_some() && client.lock().epoch == epoch {
+            let changing = client.lock_subscription_changes();
+            if self.routing.text_if_now_queue_or_history(client, &filter).is_some()
+                && client.lock().epoch == epoch
+            {
                 self.end_subscriptions(client, vec![filter], changing, None, batch.now);
             }
         }

@@ -18,11 +18,11 @@ impl SubscriptionManager {
     /// read. If the node refuses subscriptions that match more than the client may read, those end, and their clients
     /// are disconnected, because there is no other way to tell them. Returns the number of ended subscriptions. It
     /// looks at every session, so it takes some time.
-    pub fn apply_rules(&self) -> usize {
+    pub fn enforce_access_rules(&self) -> usize {
         let mut batch = FlushAndMetricsBatch::new(clock::now());
         let ended = self.sessions.clients().map(|client| {
             let refuses = self.permissions.access().refuses_wide_subscriptions();
-            let ended = self.apply_rules_to(&client, refuses, &mut batch);
+            let ended = self.enforce_access_rules_on(&client, refuses, &mut batch);
             self.drop_forbidden_will(&client);
             batch.flush();
             ended
@@ -46,8 +46,8 @@ impl SubscriptionManager {
             self.sessions.clients().filter(|it| it.has_any(|user| users.contains(user), |_| false, |_| false))
         {
             self.permissions.end_if_banned(client.id(), &client.lock());
-            self.permissions.count_connection(client.id());
-            self.apply_rules_to(&client, refuses, &mut batch);
+            self.permissions.update_user_connection_count(client.id());
+            self.enforce_access_rules_on(&client, refuses, &mut batch);
             self.drop_forbidden_will(&client);
             batch.flush();
         }
@@ -56,7 +56,7 @@ impl SubscriptionManager {
 
     /// Applies the current access rules to the client's subscriptions. With `refuses`, a subscription ends if it
     /// matches topics that the client may not read. Returns the number of ended subscriptions.
-    pub(crate) fn apply_rules_to(
+    pub(crate) fn enforce_access_rules_on(
         &self,
         client: &Arc<Client>,
         refuses: bool,
@@ -64,12 +64,12 @@ impl SubscriptionManager {
     ) -> usize {
         // A client that subscribes meanwhile has either finished with the former rules, or will be checked with the
         // current ones.
-        let changing = client.change_subscriptions();
+        let changing = client.lock_subscription_changes();
         let identity = self.permissions.identity_for_rules(client);
         let subscriptions = client.lock().record.subscriptions.clone();
         let (mut forbidden, mut changed, mut is_restricted) = (Vec::new(), Vec::new(), false);
         for (filter, subscription) in subscriptions {
-            let refusal = self.routing.restriction(client, &filter, subscription.qos);
+            let refusal = self.routing.read_restriction_reason(client, &filter, subscription.qos);
             let restricted = refusal.is_some();
             is_restricted |= restricted;
             if refusal.is_some_and(|refusal| refuses || refusal.ends_subscription()) {
@@ -78,7 +78,7 @@ impl SubscriptionManager {
                 changed.push((filter, MatchOptions { restricted, ..subscription }));
             }
         }
-        self.routing.change_restrictions(client, changed, batch.now);
+        self.routing.replace_subscription_options(client, changed, batch.now);
         let ended = self
             .end_subscriptions(client, forbidden, changing, Some(BrokerCloseReason::Forbidden), batch.now)
             .len();
@@ -86,7 +86,7 @@ impl SubscriptionManager {
         let has_rules =
             || identity.rules().is_some() || self.permissions.access_of(&identity).acl().is_some();
         if is_restricted || client.lock().session.queued() > 0 && has_rules() {
-            self.remove_unreadable(client, batch);
+            self.remove_unauthorized_messages(client, batch);
         }
         ended
     }
@@ -95,13 +95,13 @@ impl SubscriptionManager {
     pub fn apply_grant(self: &Arc<Self>, client: &Arc<Client>) {
         let (mut batch, epoch) = (FlushAndMetricsBatch::new(clock::now()), client.lock().epoch);
         self.auto_subscribe(client, epoch, &mut batch);
-        self.apply_rules_to(client, false, &mut batch);
+        self.enforce_access_rules_on(client, false, &mut batch);
         batch.finish(&self.context.metrics);
     }
 
     /// Removes messages from the client's queue that it may not read any more. Other members of a shared subscription
     /// may get them.
-    fn remove_unreadable(&self, client: &Client, batch: &mut FlushAndMetricsBatch) {
+    fn remove_unauthorized_messages(&self, client: &Client, batch: &mut FlushAndMetricsBatch) {
         let automatic = self.routing.automatic_filters(client);
         let mut state = client.lock();
         let ClientState { record, session, .. } = &mut *state;
@@ -110,13 +110,13 @@ impl SubscriptionManager {
             self.permissions.check_read(record, client.own_id(), topic).is_err()
                 && !automatic.iter().any(|automatic| automatic.filter.matches(topic))
         });
-        session.doubt_runs();
+        session.recheck_runs_on_load();
         state.note_unsaved();
         // Wake the client's connection, so that it loads the next part of the backlog again.
         state.attachment.iter().for_each(|attachment| attachment.signal.waker.wake());
         drop(state);
         let own = || taken.iter().filter(|it| it.token.is_none()).map(|it| it.message.publish).collect();
-        self.context.blocks.note_exit(
+        self.context.blocks.note_messages_removed(
             removal_reason_when_denied(client),
             BacklogReceiver::Client(client.id()),
             own,
@@ -126,10 +126,10 @@ impl SubscriptionManager {
 
     /// Removes the queued messages that the client may not read from a session that has just moved here. This node's
     /// access rules may differ from those of the node that queued them.
-    pub(crate) fn remove_unreadable_after_move(&self, client: &Client, now: Instant) {
+    pub(crate) fn remove_unauthorized_after_move(&self, client: &Client, now: Instant) {
         if client.lock().record.subscriptions.values().any(|subscription| subscription.restricted) {
             let mut batch = FlushAndMetricsBatch::new(now);
-            self.remove_unreadable(client, &mut batch);
+            self.remove_unauthorized_messages(client, &mut batch);
             batch.finish(&self.context.metrics);
         }
     }
@@ -137,20 +137,25 @@ impl SubscriptionManager {
     /// Applies the access rules of a reconnecting client, from its JWT and its connection, to its session before queued
     /// messages are sent. Subscriptions that match more than the rules allow stay, even where a new one would be
     /// refused: the client could not be told.
-    pub(crate) fn adopt_rules(&self, client_id: &str, identity: &Identity, batch: &mut FlushAndMetricsBatch) {
+    pub(crate) fn apply_access_rules_on_reconnect(
+        &self,
+        client_id: &str,
+        identity: &Identity,
+        batch: &mut FlushAndMetricsBatch,
+    ) {
         let Some(client) = self.sessions.find(client_id) else { return };
         let mut state = client.lock();
         let former = &state.record.identity;
         if state.record.ended || former != identity {
             return; // The client gets a new session.
         }
-        let has_own = identity.has_own_rules() || former.has_own_rules();
+        let has_own = identity.has_connection_specific_rules() || former.has_connection_specific_rules();
         if !has_own && former.scope() == identity.scope() {
             return; // The rules are the same.
         }
         state.record.identity = identity.clone();
         drop(state);
-        self.apply_rules_to(&client, false, batch);
+        self.enforce_access_rules_on(&client, false, batch);
     }
 
     /// Replaces the token of a client that has authenticated again. Returns `false` if `epoch` is not its connection
@@ -160,7 +165,8 @@ impl SubscriptionManager {
         if state.epoch != epoch {
             return false;
         }
-        let has_rules = identity.has_own_rules() || state.record.identity.has_own_rules();
+        let has_rules =
+            identity.has_connection_specific_rules() || state.record.identity.has_connection_specific_rules();
         state.record.identity = identity;
         self.sessions.cancel_timer(state.record.timers.allocate().token.take());
         self.sessions.set_token_timer(client, &mut state);
@@ -168,7 +174,7 @@ impl SubscriptionManager {
         if has_rules {
             let mut batch = FlushAndMetricsBatch::new(clock::now());
             let refuses = self.permissions.access().refuses_wide_subscriptions();
-            self.apply_rules_to(client, refuses, &mut batch);
+            self.enforce_access_rules_on(client, refuses, &mut batch);
             batch.finish(&self.context.metrics);
         }
         true

@@ -19,13 +19,13 @@ impl SubscriptionManager {
     /// Makes the ordinary session of a bridge or an edge skip exactly these filters, which its urgent session carries.
     /// Returns `false` if the call has to be repeated: other nodes still replay earlier messages, which the urgent
     /// session may not have.
-    pub fn divert(self: &Arc<Self>, client: &Arc<Client>, filters: &[String]) -> bool {
+    pub fn divert_to_urgent_session(self: &Arc<Self>, client: &Arc<Client>, filters: &[String]) -> bool {
         let mut batch = FlushAndMetricsBatch::new(clock::now());
         let parsed = filters
             .iter()
-            .filter_map(|text| Some((self.routing.requested_filter(client, text).ok()?.0, text)));
+            .filter_map(|text| Some((self.routing.resolve_requested_filter(client, text).ok()?.0, text)));
         let mut wanted: Vec<_> = parsed.collect();
-        let (count, changing) = (wanted.len(), client.change_subscriptions());
+        let (count, changing) = (wanted.len(), client.lock_subscription_changes());
         let state = client.lock();
         let (epoch, present) = (state.epoch, state.record.subscriptions.clone());
         if state.session.positions().is_some() {
@@ -39,7 +39,7 @@ impl SubscriptionManager {
             (identifier != options.identifier)
                 .then(|| (filter.clone(), MatchOptions { identifier, ..*options }))
         });
-        self.routing.change_restrictions(client, changed.collect(), batch.now);
+        self.routing.replace_subscription_options(client, changed.collect(), batch.now);
         drop(changing);
         let (qos, retain_handling) = (QoS::AtMostOnce, RetainHandling::DoNotSend);
         let options = SubscriptionOptions { qos, no_local: true, retain_as_published: true, retain_handling };
@@ -60,13 +60,13 @@ impl SubscriptionManager {
     /// Returns whether a session on this node has the subscription that a SUBSCRIBE with this filter would make.
     pub fn is_subscribed(&self, id: &str, filter: &str) -> bool {
         let Some(client) = self.sessions.find(id) else { return false };
-        let requested = self.routing.requested_filter(&client, filter);
+        let requested = self.routing.resolve_requested_filter(&client, filter);
         requested.is_ok_and(|(filter, _)| client.lock().record.subscriptions.contains_key(&filter))
     }
 
     /// Ends the subscriptions of an edge's ordinary session that neither exclude urgent topics nor are in its grant.
-    pub(crate) fn end_former_diversions(&self, client: &Arc<Client>) {
-        let changing = client.change_subscriptions();
+    pub(crate) fn end_stale_edge_subscriptions(&self, client: &Arc<Client>) {
+        let changing = client.lock_subscription_changes();
         let (granted, mut former) =
             (self.routing.automatic_filters(client), client.lock().record.subscriptions.clone());
         // `granted` is empty while the edge's grant is not in force. Then no subscription ends.

@@ -75,7 +75,7 @@ impl SubscriptionManager {
 impl PartialSubscriptionRequest {
     /// Handles the next filters. Returns the request unless these were the last ones.
     #[cold]
-    pub fn proceed(
+    pub fn process_next_filters(
         self,
         subscriptions: &Arc<SubscriptionManager>,
         batch: &mut FlushAndMetricsBatch,

@@ -86,8 +86,8 @@ impl SubscriptionManager {
         epoch: u64,
         batch: &mut FlushAndMetricsBatch,
     ) {
-        let automatic = self.routing.automatic(client);
-        if automatic.is_empty() || client.lock().record.identity.is_node() {
+        let automatic = self.routing.automatic_subscriptions(client);
+        if automatic.is_empty() || client.lock().record.identity.is_internal_client() {
             return;
         }
         let mut filters = automatic.into_iter().map(|(text, options)| RequestedFilter {
@@ -107,7 +107,7 @@ impl SubscriptionManager {
         batch: &mut FlushAndMetricsBatch,
     ) -> Option<SubscribeProgress> {
         let (client, now) = (subscribed.client.clone(), batch.now);
-        let changing = client.change_subscriptions();
+        let changing = client.lock_subscription_changes();
         let limits = self.context.limits();
         let announced = subscribed.granted.len();
         for RequestedFilter { text, options, is_forbidden } in filters.take(at_most) {
@@ -126,7 +126,7 @@ impl SubscriptionManager {
         let cluster = self.context.cluster().filter(|_| !subscribed.granted.is_empty());
         let sequence = cluster.map(|cluster| {
             let is_persistent = !client.lock().record.expiry.is_zero();
-            cluster.sets.add_interest(&subscribed.new, awaited, is_persistent, now)
+            cluster.sets.add_subscriber_routes(&subscribed.new, awaited, is_persistent, now)
         });
         drop(changing);
         self.routing.remove_some_leftovers(subscribed.new.len(), now);
@@ -135,12 +135,12 @@ impl SubscriptionManager {
         if !is_complete {
             return Some(subscribed);
         }
-        self.answer_when_routed(subscribed, sequence, now);
+        self.send_suback_when_routed(subscribed, sequence, now);
         None
     }
 
     /// Sends SUBACK when other nodes have the route with this sequence number, or at once if there is none.
-    fn answer_when_routed(
+    fn send_suback_when_routed(
         self: &Arc<Self>,
         mut subscribed: SubscribeProgress,
         sequence: Option<u64>,
@@ -149,10 +149,10 @@ impl SubscriptionManager {
         debug_assert!(subscribed.new.is_empty(), "the cluster was not told of a new filter");
         let client = &subscribed.client;
         if subscribed.too_many > 0 {
-            self.report_too_many(client, "max_subscriptions", subscribed.too_many);
+            self.report_subscription_limit(client, "max_subscriptions", subscribed.too_many);
         }
         if subscribed.surplus > 0 {
-            self.report_too_many(client, "max_filters_per_subscribe", 1);
+            self.report_subscription_limit(client, "max_filters_per_subscribe", 1);
             subscribed.reasons.extend(std::iter::repeat_n(ReasonCode::QuotaExceeded, subscribed.surplus));
         }
         let Some((cluster, sequence)) = self.context.cluster().zip(sequence) else {
@@ -165,7 +165,7 @@ impl SubscriptionManager {
             subscribed.client.unthrottle();
             subscriptions.finish_subscribe(subscribed, missed, clock::now());
         };
-        cluster.sets.when_routed(sequence, now, Box::new(then));
+        cluster.sets.when_route_replicated(sequence, now, Box::new(then));
     }
 
     fn subscribe_one(
@@ -184,14 +184,16 @@ impl SubscriptionManager {
         if let Some(name) = edge_name(subscribed.client.id()).filter(|_| subscribed.packet_id.is_some()) {
             let rights =
                 self.permissions.tables.edge_rights(name).filter(|_| lane == Some(EdgePriorityLane::Urgent));
-            if !rights.is_some_and(|it| it.topics.urgent_downward().iter().any(|urgent| urgent == text)) {
+            if !rights
+                .is_some_and(|it| it.topics.urgent_filters_to_edge().iter().any(|urgent| urgent == text))
+            {
                 self.permissions.report_denied(&subscribed.client, "subscribe", text, AclRefusal::NotGranted);
                 return Err(ReasonCode::NotAuthorized);
             }
             (options, subscribed.identifier) = (EDGE_OPTIONS, None);
         }
         let (filter, exclusive) =
-            self.routing.requested_filter(&subscribed.client, text).inspect_err(|_| {
+            self.routing.resolve_requested_filter(&subscribed.client, text).inspect_err(|_| {
                 let problem = match () {
                     () if text.starts_with(JOBS_TOPIC_PREFIX) => {
                         "a worker takes all jobs of its queue: write $jobs/NAME/#"
@@ -248,7 +250,7 @@ impl SubscriptionManager {
         let highest =
             if filter.queue().is_some() || start.is_some() { QoS::AtLeastOnce } else { QoS::ExactlyOnce };
         let qos = options.qos.min(highest).min(capabilities.max_qos); // [MQTT-3.2.2-10]
-        let restriction = self.routing.restriction(&subscribed.client, &filter, qos);
+        let restriction = self.routing.read_restriction_reason(&subscribed.client, &filter, qos);
         // A restricted exclusive subscription is refused: it would keep others from topics that this client cannot
         // read.
         let disconnects = matches!(restriction, Some(AclRefusal::Disconnected(_)));
@@ -282,7 +284,7 @@ impl SubscriptionManager {
             // publish). Bridges and edges do: they compare retained messages themselves, and pass corrections on.
             corrected_after: match options.retain_handling {
                 RetainHandling::DoNotSend if lane.is_none() => MatchOptions::UNCORRECTED,
-                _ => self.retained.lapses().last_change(),
+                _ => self.retained.missed_updates().last_change(),
             },
         };
         let mut state = subscribed.client.lock();
@@ -326,7 +328,7 @@ impl SubscriptionManager {
                 .insert(filter.filter.clone(), ReplayProgress::new(start, self.histories.now()));
         }
         state.record.lineage.unconfirmed &= subscribed.packet_id.is_none();
-        state.record.lineage.note_changed(&filter, true);
+        state.record.lineage.note_subscription_changed(&filter, true);
         state.note_record_unsaved();
         let connected = state.attachment.is_some();
         drop(state);
@@ -363,7 +365,7 @@ impl SubscriptionManager {
     }
 
     /// Counts and logs that a client asks for more subscriptions than the setting `limit` allows.
-    fn report_too_many(&self, client: &Client, limit: &'static str, times: u64) {
+    fn report_subscription_limit(&self, client: &Client, limit: &'static str, times: u64) {
         self.context.metrics.limits_reached.with_label_values(&[limit]).inc_by(times);
         tracing::info!(
             client = client.id(),
@@ -401,14 +403,14 @@ impl SubscriptionManager {
         // Leave the search for retained messages to the client's own task. There may be many, and this code may be
         // running on the task of a link between nodes.
         if self.retained.len() > 0 {
-            state.owe_retained(retained);
+            state.schedule_retained_delivery(retained);
         }
-        state.start_readers();
+        state.wake_for_history_replay();
         drop(state);
         batch.touch(&client);
-        self.shares.give_held(&shared, &mut batch);
+        self.shares.reassign_from_offline_members(&shared, &mut batch);
         for filter in system {
-            self.system.send_system(&client, epoch, &filter, &mut batch);
+            self.system.send_to_new_subscription(&client, epoch, &filter, &mut batch);
         }
         batch.finish(&self.context.metrics);
     }
@@ -508,7 +510,7 @@ mod tests {
     fn an_ended_session_gets_no_retained_messages() {
         let broker = Broker::new(Limits::default());
         let ClientConnection { client, .. } = connect(&broker, None);
-        client.lock().owe_retained(vec![TopicFilter::parse("#").expect("a filter")]);
+        client.lock().schedule_retained_delivery(vec![TopicFilter::parse("#").expect("a filter")]);
         let mut batch = FlushAndMetricsBatch::new(Instant::now());
         broker.endings.end_session(&client, client.lock(), &mut batch);
         let state = client.lock();

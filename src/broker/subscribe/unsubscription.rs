@@ -33,28 +33,29 @@ impl SubscriptionManager {
         batch: &mut FlushAndMetricsBatch,
     ) -> Option<UnsubscribeProgress> {
         let (client, now) = (&unsubscribed.client, batch.now);
-        let changing = client.change_subscriptions();
+        let changing = client.lock_subscription_changes();
         if client.lock().epoch != unsubscribed.epoch {
             return None;
         }
         let mut removed = Vec::new();
         for text in filters.take(STATE_CHANGES_BEFORE_YIELD) {
             batch.count_change();
-            let result = self.routing.requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
-                match edge_name(client.id()).and(priority_lane_of_client(client.id())) {
-                    // The hub manages the subscriptions of an edge node's ordinary session.
-                    Some(EdgePriorityLane::Ordinary) => return Err(ReasonCode::NotAuthorized),
-                    // Other nodes still replay messages that need the subscription. The edge node will retry.
-                    Some(EdgePriorityLane::Urgent) if client.lock().session.positions().is_some() => {
-                        return Err(ReasonCode::ImplementationSpecificError);
+            let result =
+                self.routing.resolve_requested_filter(client, text.as_ref()).and_then(|(filter, _)| {
+                    match edge_name(client.id()).and(priority_lane_of_client(client.id())) {
+                        // The hub manages the subscriptions of an edge node's ordinary session.
+                        Some(EdgePriorityLane::Ordinary) => return Err(ReasonCode::NotAuthorized),
+                        // Other nodes still replay messages that need the subscription. The edge node will retry.
+                        Some(EdgePriorityLane::Urgent) if client.lock().session.positions().is_some() => {
+                            return Err(ReasonCode::ImplementationSpecificError);
+                        }
+                        _ => {}
                     }
-                    _ => {}
-                }
-                if reads_queue_by_other_prefix(client, &filter, text.as_ref()) {
-                    return Err(ReasonCode::NoSubscriptionExisted);
-                }
-                self.routing.remove_subscription(client, &filter, now).map(|()| filter)
-            });
+                    if reads_queue_by_other_prefix(client, &filter, text.as_ref()) {
+                        return Err(ReasonCode::NoSubscriptionExisted);
+                    }
+                    self.routing.unsubscribe_and_log_for_merge(client, &filter, now).map(|()| filter)
+                });
             unsubscribed.reasons.push(result.as_ref().map_or_else(|reason| *reason, |_| ReasonCode::Success));
             removed.extend(result);
         }
@@ -83,7 +84,7 @@ impl SubscriptionManager {
         close: Option<BrokerCloseReason>,
         now: Instant,
     ) -> Vec<SubscriptionFilter> {
-        filters.retain(|filter| self.routing.remove_subscription(client, filter, now).is_ok());
+        filters.retain(|filter| self.routing.unsubscribe_and_log_for_merge(client, filter, now).is_ok());
         if filters.is_empty() {
             return filters;
         }
@@ -101,17 +102,18 @@ impl SubscriptionManager {
         for (filter, client) in self.routing.take_lost_exclusive() {
             self.context.metrics.exclusive_lost.inc();
             let (changing, close) =
-                (client.change_subscriptions(), Some(BrokerCloseReason::SubscriptionLost));
+                (client.lock_subscription_changes(), Some(BrokerCloseReason::SubscriptionLost));
             self.end_subscriptions(&client, vec![filter.into()], changing, close, now);
         }
     }
 
     /// Ends the subscriptions of a session that are not among `filters`. Returns the filters of the ended ones.
-    pub fn keep_subscriptions(&self, id: &str, filters: &[&str], now: Instant) -> Vec<String> {
+    pub fn end_subscriptions_except(&self, id: &str, filters: &[&str], now: Instant) -> Vec<String> {
         let Some(client) = self.sessions.find(id) else { return Vec::new() };
-        let requested = filters.iter().filter_map(|text| self.routing.requested_filter(&client, text).ok());
+        let requested =
+            filters.iter().filter_map(|text| self.routing.resolve_requested_filter(&client, text).ok());
         let wanted: HashSet<_> = requested.map(|(filter, _)| filter).collect();
-        let changing = client.change_subscriptions();
+        let changing = client.lock_subscription_changes();
         let mut ended: Vec<_> = client.lock().record.subscriptions.keys().cloned().collect();
         ended.retain(|filter| !wanted.contains(filter));
         let ended = self.end_subscriptions(&client, ended, changing, None, now);

@@ -29,8 +29,9 @@ impl SubscriptionManager {
         if ClientAccessRules::of(access.acl().map(Arc::as_ref), identity).is_none() {
             return Ok(());
         }
-        let (topic, renamed) =
-            self.topics.rename_will(topic, ClientIdAndUsername { client_id, user_name: identity.username() });
+        let (topic, renamed) = self
+            .topics
+            .rewrite_will_topic(topic, ClientIdAndUsername { client_id, user_name: identity.username() });
         match &renamed {
             RewrittenTopic::Same => check(topic),
             RewrittenTopic::To(text) => check(Topic::new(text).map_err(|_| AclRefusal::NotAllowed)?),

@@ -28,7 +28,7 @@ impl SystemTopics {
         connect: &Connect<'_>,
         batch: &mut FlushAndMetricsBatch,
     ) {
-        if self.rules.listen_to(RuleEvent::Connected) {
+        if self.rules.has_rule_for_event(RuleEvent::Connected) {
             let mut state = client.lock();
             let (identity, expiry) = (state.record.identity.clone(), state.record.expiry.as_secs());
             let connection = state.record.connection_of(epoch).cloned();
@@ -36,7 +36,7 @@ impl SystemTopics {
             let fields = SqlRuleClientFields(client.id(), &identity, connection.as_ref());
             self.rules.run_client_rules(RuleEvent::Connected, fields, &[("expiry_interval", expiry.into())]);
         }
-        self.announce(client.id(), "connected", batch, || {
+        self.publish_client_event(client.id(), "connected", batch, || {
             let state = client.lock();
             let connection = state.record.connection.as_deref().filter(|_| state.epoch == epoch);
             let mut payload = describe(client.id(), &state.record.identity, connection);
@@ -57,11 +57,11 @@ impl SystemTopics {
         reason: &str,
         batch: &mut FlushAndMetricsBatch,
     ) {
-        if self.rules.listen_to(RuleEvent::Disconnected) {
+        if self.rules.has_rule_for_event(RuleEvent::Disconnected) {
             let fields = SqlRuleClientFields(client_id, identity, connection.as_ref());
             self.rules.run_client_rules(RuleEvent::Disconnected, fields, &[("reason", reason.into())]);
         }
-        self.announce(client_id, "disconnected", batch, || {
+        self.publish_client_event(client_id, "disconnected", batch, || {
             let mut payload = describe(client_id, identity, connection.as_ref());
             payload["reason"] = reason.into();
             payload["disconnected_at"] = clock::cluster_ms().into();
@@ -76,7 +76,8 @@ impl SystemTopics {
         filters: &[SubscriptionFilter],
         now: Instant,
     ) {
-        let has_rules = [RuleEvent::Subscribed, RuleEvent::Unsubscribed].map(|it| self.rules.listen_to(it));
+        let has_rules =
+            [RuleEvent::Subscribed, RuleEvent::Unsubscribed].map(|it| self.rules.has_rule_for_event(it));
         if has_rules == [false; 2] && (self.interval.is_zero() || !self.router.has_system_filters()) {
             return;
         }
@@ -97,7 +98,7 @@ impl SystemTopics {
                 SqlRuleClientFields(client.id(), &identity, connection.as_deref()),
                 &own,
             );
-            self.announce(client.id(), event, &mut batch, || {
+            self.publish_client_event(client.id(), event, &mut batch, || {
                 let mut payload = json!({
                     "clientid": client.own_id(),
                     "username": identity.username(),
@@ -118,7 +119,7 @@ impl SystemTopics {
         batch.finish(&self.context.metrics);
     }
 
-    fn announce(
+    fn publish_client_event(
         &self,
         client_id: &str,
         event: &str,
@@ -134,7 +135,7 @@ impl SystemTopics {
         if let Some((mountpoint, _)) = split_mounted_client_id(client_id) {
             payload["mountpoint"] = mountpoint.into();
         }
-        self.submit_system((&topic, &payload.to_string()), batch);
+        self.publish_value_cluster_wide((&topic, &payload.to_string()), batch);
     }
 }
 

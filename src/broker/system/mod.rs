@@ -111,7 +111,7 @@ impl SystemTopics {
     }
 
     /// Publishes changed site states, and the `$SYS` values if their interval has passed.
-    pub(crate) fn publish_system(&self, batch: &mut FlushAndMetricsBatch) {
+    pub(crate) fn publish_due_sys_values(&self, batch: &mut FlushAndMetricsBatch) {
         self.publish_site_states(batch);
         let mut state = self.state.lock();
         if self.interval.is_zero() || state.next > batch.now {
@@ -129,17 +129,17 @@ impl SystemTopics {
         for message in values.of_node().filter_map(message) {
             self.delivery.deliver(&message, None, &self.router.matches(message.topic, None), batch);
         }
-        values.of_cluster().for_each(|value| self.submit_system(value, batch));
+        values.of_cluster().for_each(|value| self.publish_value_cluster_wide(value, batch));
     }
 
     /// Publishes a topic and its value for subscribers on all nodes.
-    fn submit_system(&self, value: (&str, &str), batch: &mut FlushAndMetricsBatch) {
+    fn publish_value_cluster_wide(&self, value: (&str, &str), batch: &mut FlushAndMetricsBatch) {
         // Messages of the broker are never refused.
         let _ = message(value).map(|message| self.publishing.submit(PublishSource::System, message, batch));
     }
 
     /// Sends the matching values to a new subscription, like retained messages [MQTT-3.3.1-9].
-    pub(crate) fn send_system(
+    pub(crate) fn send_to_new_subscription(
         &self,
         client: &Arc<Client>,
         epoch: u64,

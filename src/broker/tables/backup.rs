@@ -55,7 +55,7 @@ impl BackupKeyKind {
     }
 
     /// Returns whether the summary of a backup counts the key among "users and bans".
-    pub fn is_counted(self) -> bool {
+    pub fn is_counted_as_user_or_ban(self) -> bool {
         matches!(self, BackupKeyKind::User | BackupKeyKind::Other)
     }
 }
@@ -88,7 +88,9 @@ impl ClusterTables {
             .stored(key)
             .is_none_or(|(own, _)| own.is_empty() && table.winner == ConflictRule::AnyLaterWrite);
         let entries = match value {
-            "" if table.winner == ConflictRule::LaterChangeOrWithdrawal && !self.is_changed_here(key) => {
+            "" if table.winner == ConflictRule::LaterChangeOrWithdrawal
+                && !self.is_written_by_own_operator(key) =>
+            {
                 vec![(key.to_owned(), Vec::new())]
             }
             _ if is_vacant => {
@@ -99,7 +101,7 @@ impl ClusterTables {
         let write = if table.winner == ConflictRule::AnyLaterWrite {
             ClusterTables::write_encoded
         } else {
-            ClusterTables::write_weakly
+            ClusterTables::write_with_low_precedence
         };
         entries.iter().for_each(|(key, value)| write(self, key, value));
         Ok(!entries.is_empty())
@@ -111,7 +113,7 @@ impl ClusterTables {
     }
 
     /// Returns whether an operator of this cluster has written a key. The stamp of an imported key has no time.
-    pub(super) fn is_changed_here(&self, key: &str) -> bool {
+    pub(super) fn is_written_by_own_operator(&self, key: &str) -> bool {
         self.stored(key).is_some_and(|(_, stamp)| stamp.ms() > 0)
     }
 
@@ -123,6 +125,6 @@ impl ClusterTables {
     /// Imports the removal of an operator, unless this cluster has written its own operator of the same name.
     pub(super) fn import_operator_removal(&self, row: ClusterTableRow<'_>) -> Imported {
         let (name, _) = row.name.split_once('/').ok_or(UserOrBanRestoreError::Unknown)?;
-        row.imported_if(!self.is_changed_here(&format!("{OPERATOR_KEY_PREFIX}{name}")))
+        row.imported_if(!self.is_written_by_own_operator(&format!("{OPERATOR_KEY_PREFIX}{name}")))
     }
 }

@@ -68,7 +68,7 @@ impl ClusterTables {
             .is_none_or(|former| former.until_ms.is_some() && former.until_ms < ban.until_ms)
         {
             self.check_room_for_ban(target)?;
-            self.write_weakly(&format!("{BAN_KEY_PREFIX}{target}"), &to_json(ban));
+            self.write_with_low_precedence(&format!("{BAN_KEY_PREFIX}{target}"), &to_json(ban));
             tracing::info!(%target, reason = ban.reason, until_ms = ban.until_ms, "clients are banned");
         }
         Ok(())

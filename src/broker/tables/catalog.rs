@@ -79,26 +79,26 @@ const CLUSTER_TABLE_SPECS: &[ClusterTableSpec] = {
     use {ClusterTables as T, ConflictRule::*, TombstoneRetention::*};
     &[
         table(users::USER_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_user)
-            .in_backups(TableBackupHandlers { import: T::import_user, ..VERBATIM_ROW_BACKUP }),
-        table(user_rights::USER_ROLES_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_rights).in_backups(USER_RIGHTS_BACKUP),
-        table(user_rights::USER_RIGHTS_KEY_PREFIX, LaterChange, Forever, T::apply_rights).in_backups(USER_RIGHTS_BACKUP),
-        table(bans::BAN_KEY_PREFIX, LaterChange, Forever, T::apply_ban).in_backups(TableBackupHandlers { import: T::import_ban, ..VERBATIM_ROW_BACKUP }),
+            .with_backup_handlers(TableBackupHandlers { import: T::import_user, ..VERBATIM_ROW_BACKUP }),
+        table(user_rights::USER_ROLES_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_rights).with_backup_handlers(USER_RIGHTS_BACKUP),
+        table(user_rights::USER_RIGHTS_KEY_PREFIX, LaterChange, Forever, T::apply_rights).with_backup_handlers(USER_RIGHTS_BACKUP),
+        table(bans::BAN_KEY_PREFIX, LaterChange, Forever, T::apply_ban).with_backup_handlers(TableBackupHandlers { import: T::import_ban, ..VERBATIM_ROW_BACKUP }),
         table(edges::EDGE_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_edge)
-            .in_backups(TableBackupHandlers { export: T::export_edge, ..VERBATIM_ROW_BACKUP }),
+            .with_backup_handlers(TableBackupHandlers { export: T::export_edge, ..VERBATIM_ROW_BACKUP }),
         table(team::OPERATOR_KEY_PREFIX, LaterChange, Forever, apply_operator_team_row)
-            .in_backups(TableBackupHandlers { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
+            .with_backup_handlers(TableBackupHandlers { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
         table(team::OPERATOR_REMOVAL_KEY_PREFIX, LaterChange, Forever, apply_operator_team_row)
-            .in_backups(TableBackupHandlers { import: T::import_operator_removal, ..VERBATIM_ROW_BACKUP }),
+            .with_backup_handlers(TableBackupHandlers { import: T::import_operator_removal, ..VERBATIM_ROW_BACKUP }),
         table(team::OPERATOR_PASSWORD_KEY_PREFIX, LaterChange, Month, apply_operator_team_row),
         table(team::OPERATOR_LOGOUT_KEY_PREFIX, AnyLaterWrite, Month, apply_operator_team_row),
         table(team::AUDIT_KEY_PREFIX, AnyLaterWrite, Month, apply_operator_team_row),
         table(revisions::CONFIG_REVISION_KEY_PREFIX, LaterChange, Forever, T::apply_revision)
-            .in_backups(TableBackupHandlers { export: T::export_revision, import: T::import_revision }),
+            .with_backup_handlers(TableBackupHandlers { export: T::export_revision, import: T::import_revision }),
         table(revisions::REPLACED_REVISION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_revision),
         // An import may bring a purged queue back, because the imported jobs need it.
-        table(queues::QUEUE_KEY_PREFIX, AnyLaterWrite, Month, T::apply_queue).in_backups(VERBATIM_ROW_BACKUP),
+        table(queues::QUEUE_KEY_PREFIX, AnyLaterWrite, Month, T::apply_queue).with_backup_handlers(VERBATIM_ROW_BACKUP),
         table(invitations::INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_invitation),
-        table(invitations::MISSED_INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_uninformed),
+        table(invitations::MISSED_INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_missed_invitation_row),
         table(LossReport::PREFIX, AnyLaterWrite, Month, apply_loss_report),
         table(TAKEOVER_RECORD_KEY_PREFIX, AnyLaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(TOMBSTONE_MONTH_TTL_MS))),
     ]
@@ -119,7 +119,7 @@ impl ClusterTableSpec {
         CLUSTER_TABLE_SPECS.iter().find_map(|table| Some((table, key.strip_prefix(table.prefix)?)))
     }
 
-    const fn in_backups(self, backup: TableBackupHandlers) -> ClusterTableSpec {
+    const fn with_backup_handlers(self, backup: TableBackupHandlers) -> ClusterTableSpec {
         ClusterTableSpec { backup: Some(backup), ..self }
     }
 }

@@ -115,12 +115,12 @@ impl RegisteredEdge {
     }
 
     /// Returns the enrolments that were made with the edge's current enrolment token. Only the earliest may connect.
-    fn boxes(&self) -> impl Iterator<Item = (&String, &EdgeEnrolmentRecord)> {
+    fn current_token_enrolments(&self) -> impl Iterator<Item = (&String, &EdgeEnrolmentRecord)> {
         self.enrolments.iter().filter(|(_, it)| self.is_in_force() && it.token == self.record.token)
     }
 
     fn secret(&self) -> Option<&String> {
-        self.boxes().min_by_key(|(_, it)| it.at_ms).map(|(secret, _)| secret)
+        self.current_token_enrolments().min_by_key(|(_, it)| it.at_ms).map(|(secret, _)| secret)
     }
 }
 
@@ -161,7 +161,7 @@ impl EdgeRegister {
 impl ClusterTables {
     /// Puts these grants into force. If they conflict, no grant is in force: edges could reach each other's topics.
     pub fn replace_grants(&self, grants: &[GrantConfig]) {
-        let grants = if GrantConfig::check_all(grants).is_ok() { grants } else { &[] };
+        let grants = if GrantConfig::check_edge_isolation(grants).is_ok() { grants } else { &[] };
         let grants: Vec<_> = grants.iter().cloned().map(Arc::new).collect();
         if std::mem::replace(&mut *self.edges.grants.write(), grants.clone()) != grants {
             self.edges.version.fetch_add(1, Ordering::Release);
@@ -288,9 +288,11 @@ impl ClusterTables {
         let grants = register.grants.read().clone();
         let known = |(name, entry): (&String, &RegisteredEdge)| {
             let EdgeRecord { grant, added_ms, .. } = entry.record.clone();
-            let fault = match entry.boxes().count() {
+            let fault = match entry.current_token_enrolments().count() {
                 2.. => Some("two edge nodes have used its enrolment token"),
-                _ if entry.boxes().any(|(_, it)| it.is_cloned) => Some("two edge nodes have its secret"),
+                _ if entry.current_token_enrolments().any(|(_, it)| it.is_cloned) => {
+                    Some("two edge nodes have its secret")
+                }
                 _ if grants.iter().all(|it| it.name != grant) => Some("its grant is not in force"),
                 _ => None,
             };

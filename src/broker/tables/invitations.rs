@@ -74,7 +74,7 @@ impl ClusterTables {
         Some(expires_ms.saturating_add(EXPIRED_INVITATION_TTL_MS))
     }
 
-    pub(super) fn apply_uninformed(&self, row: ClusterTableRow<'_>) -> Option<u64> {
+    pub(super) fn apply_missed_invitation_row(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         Some(
             replace_entry_from_json(&mut self.invitations.uninformed.write(), row.name, row.value)?
                 .expires_ms,
@@ -82,7 +82,7 @@ impl ClusterTables {
     }
 
     /// Notes on all nodes which members do not know an invitation.
-    pub fn write_uninformed(&self, id: &str, names: BTreeSet<String>, expires_ms: u64) {
+    pub fn write_missed_invitation_row(&self, id: &str, names: BTreeSet<String>, expires_ms: u64) {
         self.write(
             &format!("{MISSED_INVITATION_KEY_PREFIX}{id}"),
             Some(&MembersUnawareOfInvitation { names, expires_ms }),
@@ -95,7 +95,7 @@ impl ClusterTables {
     }
 
     /// Tells all nodes that this node now knows the invitations that were made while it was down or unreachable.
-    pub(super) fn confirm_invitations(&self) {
+    pub(super) fn acknowledge_missed_invitations(&self) {
         let (me, all) = (self.context.node_name(), self.invitations.uninformed.read());
         let missed = Vec::from_iter(
             all.iter().filter(|(_, it)| it.names.contains(me)).map(|(id, it)| (id.clone(), it.clone())),
@@ -103,7 +103,7 @@ impl ClusterTables {
         drop(all);
         for (id, MembersUnawareOfInvitation { mut names, expires_ms }) in missed {
             names.remove(me);
-            self.write_uninformed(&id, names, expires_ms);
+            self.write_missed_invitation_row(&id, names, expires_ms);
         }
     }
 

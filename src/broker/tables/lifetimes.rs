@@ -59,7 +59,7 @@ impl ClusterTableKeyLifetimes {
             return None;
         }
         self.tidied = Some(now);
-        self.limit_withdrawals(PERMANENT_TOMBSTONES_MAX);
+        self.limit_permanent_tombstones(PERMANENT_TOMBSTONES_MAX);
         let expired =
             self.expiring.iter_mut().filter(|(_, (_, at))| *at <= now_ms).map(|(key, (stamp, at))| {
                 *at = now_ms + EXPIRED_ENTRY_REMOVAL_RETRY_MS;
@@ -68,7 +68,7 @@ impl ClusterTableKeyLifetimes {
         Some(expired.collect())
     }
 
-    fn limit_withdrawals(&mut self, max: usize) {
+    fn limit_permanent_tombstones(&mut self, max: usize) {
         let surplus @ 1.. = self.withdrawals.len().saturating_sub(max) else { return };
         let last = *Vec::from_iter(self.withdrawals.values().copied()).select_nth_unstable(surplus - 1).1;
         let oldest = self.withdrawals.extract_if(|_, stamp| *stamp <= last);
@@ -122,7 +122,7 @@ mod tests {
     #[test]
     fn beyond_the_limit_the_oldest_withdrawal_goes() {
         let all = &mut with(&[("user/a", "", None), ("user/b", "", None), ("user/c", "", None)]);
-        all.limit_withdrawals(2);
+        all.limit_permanent_tombstones(2);
         assert_eq!(expired(all, 10), ["user/a"]);
     }
 }

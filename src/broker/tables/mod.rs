@@ -90,7 +90,7 @@ impl ClusterTables {
     /// Removes the entries that have expired.
     pub(crate) fn handle_tick(&self, now: Instant) {
         let Some(mut expired) = self.lifetimes.lock().poll_expired(now, clock::cluster_ms()) else { return };
-        self.confirm_invitations();
+        self.acknowledge_missed_invitations();
         expired.extend(self.team.surplus());
         expired.iter().for_each(|(key, _)| self.drop_ended_ban(key));
         match self.context.cluster().filter(|_| !expired.is_empty()) {
@@ -125,9 +125,9 @@ impl ClusterTables {
     }
 
     /// Writes a value that loses against any change by an operator of which this node has not heard yet.
-    fn write_weakly(&self, key: &str, value: &[u8]) {
+    fn write_with_low_precedence(&self, key: &str, value: &[u8]) {
         match self.context.cluster() {
-            Some(cluster) => cluster.sets.write_access_weakly(key.as_bytes(), value, clock::now()),
+            Some(cluster) => cluster.sets.write_access_with_lowest_stamp(key.as_bytes(), value, clock::now()),
             None => self.write_encoded(key, value),
         }
     }

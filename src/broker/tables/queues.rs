@@ -51,7 +51,7 @@ impl ClusterTables {
     }
 
     /// Writes the queues that are declared here to the replicated table, so that they outlive their declaration.
-    pub fn remember_queues(&self) {
+    pub fn replicate_declared_queues(&self) {
         let KnownQueues { declared, remembered } = &self.queues;
         let declared = declared.read().clone();
         for (name, terms) in declared {

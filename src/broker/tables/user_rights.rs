@@ -177,7 +177,7 @@ impl ClusterTables {
         row.imported_if(split(row.key).is_some_and(|(aspect, name)| {
             self.added_user(name).is_none()
                 || aspect != USER_ROLES_KEY_SEGMENT
-                    && !self.is_changed_here(&format!("{USER_KEY_PREFIX}{name}"))
+                    && !self.is_written_by_own_operator(&format!("{USER_KEY_PREFIX}{name}"))
         }))
     }
 }
@@ -230,7 +230,7 @@ impl UserRightsTable {
         self.users.read().keys().for_each(|name| visit(name));
     }
 
-    pub fn had_limit(&self) -> bool {
+    pub fn ever_had_connection_limit(&self) -> bool {
         self.had_limit.load(Ordering::Acquire)
     }
 

@@ -14,7 +14,7 @@ fn broker_with_disk() -> Arc<Broker> {
     let broker =
         Broker::with_extras(Limits::default(), Extras { max_delayed_messages: 9, ..Extras::default() });
     broker.storage.note_unsaved();
-    broker.storage.gate.wait_for_disk();
+    broker.storage.gate.require_disk_sync();
     Arc::new(broker)
 }
 
@@ -24,7 +24,7 @@ fn save(broker: &Broker, succeeds: bool) {
     broker.storage.note_disk(succeeds);
     match succeeds {
         true => broker.storage.release_waiting(saving.waiting),
-        false => broker.storage.give_up_waiting(saving.waiting),
+        false => broker.storage.disconnect_batch_waiters(saving.waiting),
     }
 }
 

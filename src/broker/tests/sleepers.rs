@@ -25,12 +25,12 @@ fn fleet(count: usize) -> (Arc<Broker>, Vec<Arc<Client>>, ClientConnection) {
             ConnectionEnding { publish_will: false, expiry_secs: None, cause: "normal" },
         );
         broker.connector.disconnect(&device.client, epoch, ending, &mut batch());
-        assert!(!device.client.is_asleep(), "it is not saved");
+        assert!(!device.client.is_packed_offline(), "it is not saved");
         device.client.clone()
     };
     let clients: Vec<_> = (0..count).map(enroll).collect();
     save(&broker);
-    assert!(clients.iter().all(|client| client.is_asleep()));
+    assert!(clients.iter().all(|client| client.is_packed_offline()));
     let publisher = connect_as(&broker, "publisher", true, PropertySet::EMPTY);
     written(&publisher.client);
     (broker, clients, publisher)
@@ -63,7 +63,7 @@ fn a_publish_for_sleepers_wakes_none_and_is_written_once_before_its_puback() {
     let Packet::Publish(fleeting) = publish(QoS::AtMostOnce) else { unreachable!() };
     handle(&broker, &mut publisher, Packet::Publish(Publish { packet_id: None, ..fleeting }));
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
-    assert!(clients.iter().all(|client| client.is_asleep()) && written(&publisher.client).is_empty());
+    assert!(clients.iter().all(|client| client.is_packed_offline()) && written(&publisher.client).is_empty());
     assert_eq!((save(&broker), written(&publisher.client), counts(&broker)), (1, vec!["PUBACK"], [3, 6, 3]));
     assert_eq!(broker.sessions.awake().count(), 1);
 
@@ -77,7 +77,7 @@ fn a_publish_to_all_is_saved_in_turns_between_which_sessions_wake_and_get_more()
     let (broker, clients, mut publisher) = fleet(1000);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     let (mut changes, mut context) = (StoreChanges::default(), Context::from_waker(Waker::noop()));
-    let mut bundling = Box::pin(broker.storage.bundle_sleepers(&mut changes));
+    let mut bundling = Box::pin(broker.storage.bundle_offline_messages(&mut changes));
     assert!(bundling.as_mut().poll(&mut context).is_pending());
     let devices: Vec<_> = clients.iter().step_by(50).map(|client| return_as(&broker, client.id())).collect();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
@@ -108,7 +108,7 @@ fn a_sleeper_is_shown_kicked_and_expires_like_any_session() {
     assert_eq!(summary.connection.map(|it| (it.version, it.clean_start)), Some((VERSION, false)));
     let has_filter = |text| clients[0].has_any(|_| true, |_| true, |filter| filter.as_str() == text);
     assert_eq!(["0", "1"].map(has_filter), [true, false]);
-    assert!(clients[0].is_asleep() && broker.endings.kick("0", Kick::Session));
+    assert!(clients[0].is_packed_offline() && broker.endings.kick("0", Kick::Session));
     broker.handle_tick(Instant::now());
     assert_eq!(counts(&broker), [1, 2, 0]);
     broker.handle_tick(Instant::now() + Duration::from_secs(101));
@@ -130,13 +130,13 @@ fn short_queues_share_blocks_and_keep_their_order() {
         broker.handle_tick(Instant::now());
         save(&broker);
     }
-    assert!(blocks.loose_bytes() <= blocks.budget().sleeping_max() && blocks.names().len() < 50);
+    assert!(blocks.loose_bytes() <= blocks.budget().packed_session_bytes_max() && blocks.names().len() < 50);
     assert_eq!((counts(&broker), broker.sessions.awake().count()), ([1000, 2000, 3000], 1));
     for client in &clients {
         let image = client.lock().session.image();
         assert!(image.runs.len() <= 1);
         let messages = image
-            .without_runs(blocks, crate::machine::clock::InstantWallConverter::read())
+            .with_runs_inlined(blocks, crate::machine::clock::InstantWallConverter::read())
             .expect("all are here")
             .messages;
         let commands = messages.values().map(|it| (it.message.topic(), it.message.payload()[0]));

@@ -34,7 +34,7 @@ pub fn collect(broker: &Broker) -> (CollectedSaveBatch, usize) {
 }
 
 pub fn release(broker: &Broker, saving: CollectedSaveBatch) {
-    broker.storage.gate.note_safe(saving.number);
+    broker.storage.gate.note_batch_durable(saving.number);
     broker.storage.release_waiting(saving.waiting);
 }
 
@@ -55,7 +55,7 @@ fn a_message_that_is_acknowledged_in_time_is_never_encoded() {
     handle(&broker, &mut subscriber, puback(1));
     assert_eq!(written(&publisher.client), ["PUBACK"; 2]);
     assert_eq!(
-        (broker.storage.gate.poll_turns(Duration::ZERO, Instant::now()), collect(&broker).1),
+        (broker.storage.gate.poll_unsaved_bursts(Duration::ZERO, Instant::now()), collect(&broker).1),
         (None, 0)
     );
 }
@@ -63,7 +63,7 @@ fn a_message_that_is_acknowledged_in_time_is_never_encoded() {
 #[test]
 fn notes_for_a_merge_do_not_make_a_message_wait_for_the_disk() {
     let (broker, mut subscriber, mut publisher) = stand();
-    subscriber.client.lock().session.note_publishes();
+    subscriber.client.lock().session.start_tracking_publish_ids();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     handle(&broker, &mut subscriber, puback(1));
     assert_eq!((written(&publisher.client), collect(&broker).1), (vec!["PUBACK"], 0));
@@ -74,8 +74,11 @@ fn a_message_that_is_not_acknowledged_in_time_is_saved_before_its_puback() {
     let (broker, subscriber, mut publisher) = stand();
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     release(&broker, collect(&broker).0);
-    assert_eq!(broker.storage.gate.poll_turns(Duration::ZERO, Instant::now() + Duration::from_secs(1)), None);
-    assert!(broker.storage.gate.take_wants_batch());
+    assert_eq!(
+        broker.storage.gate.poll_unsaved_bursts(Duration::ZERO, Instant::now() + Duration::from_secs(1)),
+        None
+    );
+    assert!(broker.storage.gate.take_save_request());
     let (saving, messages) = collect(&broker);
     assert_eq!(
         (messages, written(&subscriber.client), written(&publisher.client)),

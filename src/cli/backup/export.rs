@@ -50,7 +50,7 @@ impl ExportBackupArgs {
             io::ErrorKind::AlreadyExists => {
                 CommandFailure::Usage(format!("{} exists already: name another file", self.file.display()))
             }
-            _ => self.failed(error),
+            _ => self.failure_from_io_error(error),
         })?;
         // A part of a backup would stand in the way of the next try.
         let (BackupEntryCounts { sessions, retained, access }, note) = self
@@ -64,7 +64,7 @@ impl ExportBackupArgs {
             };
             print_to_stderr(&format!("rumormq: {why}: {note}"));
         }
-        self.name_records_left_out();
+        self.warn_of_omitted_histories();
         let content = format!(
             "has {sessions} sessions of {} nodes, {retained} retained messages, and {access} users and bans",
             sources.len()
@@ -76,7 +76,7 @@ impl ExportBackupArgs {
         print(&format!("{} {content}", self.file.display()))
     }
 
-    fn name_records_left_out(&self) {
+    fn warn_of_omitted_histories(&self) {
         // A node before 0.1.2 has no histories, and does not know the path.
         let listed = (!self.histories).then(|| {
             parse_api_response::<HistoriesView>(&self.target.ask("/api/v1/histories", &[]).ok()?).ok()
@@ -100,7 +100,7 @@ impl ExportBackupArgs {
         before: &ClusterView,
         file: &File,
     ) -> Result<(BackupEntryCounts, Option<String>), CommandFailure> {
-        let failed = |error| self.failed(error);
+        let failed = |error| self.failure_from_io_error(error);
         let access: Vec<BackupPage> =
             pages(&sources[0], BackupList::Access, None).collect::<Result<_, _>>()?;
         let mut keys =
@@ -121,7 +121,7 @@ impl ExportBackupArgs {
             sessions.save_moved(&self.target, || Ok(self.sources(&cluster(&self.target)?)))?;
         }
         for source in sources.iter().filter(|_| self.histories) {
-            let cursor = Some(next_page(&format!("\0{}\0{}", 0, BacklogKey::before_records())));
+            let cursor = Some(next_page(&format!("\0{}\0{}", 0, BacklogKey::history_keys_lower_bound())));
             for page in pages(source, BackupList::Sessions, cursor) {
                 writer.add(&page?).map_err(failed)?;
             }
@@ -154,7 +154,7 @@ impl ExportBackupArgs {
             .collect()
     }
 
-    fn failed(&self, error: io::Error) -> CommandFailure {
+    fn failure_from_io_error(&self, error: io::Error) -> CommandFailure {
         CommandFailure::File { path: self.file.clone(), error }
     }
 }

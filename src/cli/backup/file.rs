@@ -78,8 +78,11 @@ impl BackupEntryCounts {
         // An entry without a client has a further part of a backlog.
         self.sessions += page.sessions.iter().filter(|it| !it.client.is_empty()).count();
         self.retained += page.retained.len();
-        self.access +=
-            page.access.iter().filter(|it| BackupKeyKind::of(&it.key, &it.value).is_counted()).count();
+        self.access += page
+            .access
+            .iter()
+            .filter(|it| BackupKeyKind::of(&it.key, &it.value).is_counted_as_user_or_ban())
+            .count();
     }
 }
 
@@ -238,7 +241,7 @@ impl<R: Read> BackupReader<R> {
 
     /// Returns the JSON of the next page, or `None` at the end of a whole file.
     pub fn next_page(&mut self) -> Result<Option<String>, BackupReadError> {
-        while let Some(text) = self.next_text()? {
+        while let Some(text) = self.next_non_empty_line()? {
             let former = std::mem::replace(&mut self.line, self.lines.number());
             let marks = self.parse::<BackupHeaderOrTrailer>(&text);
             match (marks, &self.state) {
@@ -261,7 +264,7 @@ impl<R: Read> BackupReader<R> {
     }
 
     /// Returns the next line that is not empty. The first one is short, so that another huge file is refused at once.
-    fn next_text(&mut self) -> Result<Option<String>, BackupReadError> {
+    fn next_non_empty_line(&mut self) -> Result<Option<String>, BackupReadError> {
         let kind = if matches!(self.state, BackupReadState::Start) {
             TextFileKind::LINE
         } else {

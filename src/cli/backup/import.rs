@@ -43,19 +43,19 @@ impl ImportBackupArgs {
             let summary = BackupReader::new(&file)
                 .finish()
                 .map_err(|error| CommandFailure::Usage(format!("{path}: {error}")))?;
-            self.tell_notes(&summary);
+            self.print_backup_notes(&summary);
             return print(&format!("{path} has {}", summary.entries));
         }
         // A pipe can be read only once, so it is checked while it is imported.
         if !self.partial && file.metadata().map_err(failed)?.is_file() {
-            self.check_first(BackupReader::new(&file))?;
+            self.validate_whole_file(BackupReader::new(&file))?;
             file.rewind().map_err(failed)?;
         }
         self.import(BackupReader::new(&file))
     }
 
     /// Reads the whole file before anything is changed.
-    fn check_first(&self, mut reader: BackupReader<&File>) -> Result<(), CommandFailure> {
+    fn validate_whole_file(&self, mut reader: BackupReader<&File>) -> Result<(), CommandFailure> {
         let mut hint = "";
         loop {
             match reader.next_page() {
@@ -79,7 +79,8 @@ impl ImportBackupArgs {
         };
         let unread = |error, all| CommandFailure::Usage(format!("{path}: {error}. {}", so_far(all)));
         while let Some(page) = reader.next_page().map_err(|error| unread(error, all))? {
-            let answer = self.target.post_for("/api/v1/restore", &page, BACKUP_PAGE_EXTRA_TIMEOUT);
+            let answer =
+                self.target.post_with_extra_timeout("/api/v1/restore", &page, BACKUP_PAGE_EXTRA_TIMEOUT);
             let ImportedView { restored, sessions_replaced } =
                 answer.and_then(|answer| parse_api_response(&answer)).map_err(|failure| match failure {
                     CommandFailure::Answer(why) => CommandFailure::Answer(format!(
@@ -93,7 +94,7 @@ impl ImportBackupArgs {
             replaced += sessions_replaced.unwrap_or(restored.sessions_kept);
             add_page_to_restore_totals(all.get_or_insert_default(), restored);
         }
-        self.tell_notes(&reader.finish().map_err(|error| unread(error, all))?);
+        self.print_backup_notes(&reader.finish().map_err(|error| unread(error, all))?);
         if replaced > 0 {
             print_to_stderr(&format!(
                 "rumormq: the messages of {replaced} sessions are not imported, because their clients have begun new sessions: to \
@@ -103,7 +104,7 @@ impl ImportBackupArgs {
         print(&report(all.unwrap_or_default()))
     }
 
-    fn tell_notes(&self, summary: &BackupSummary) {
+    fn print_backup_notes(&self, summary: &BackupSummary) {
         let path = self.file.display();
         if summary.is_unchecked {
             print_to_stderr(&format!(

@@ -55,7 +55,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
         nodes: impl Fn() -> Result<Vec<BackupSourceNode>, CommandFailure>,
     ) -> Result<(), CommandFailure> {
         let claimed = || {
-            parse_api_response::<HashSet<String>>(&target.ask_after(
+            parse_api_response::<HashSet<String>>(&target.get_with_extra_timeout(
                 BACKUP_PAGE_EXTRA_TIMEOUT,
                 "/api/v1/backup/clients",
                 &[],

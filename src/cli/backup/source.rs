@@ -27,7 +27,11 @@ impl BackupSourceNode {
     /// Asks for a page.
     pub fn page(&self, list: BackupList, cursor: Option<String>) -> Result<BackupPage, CommandFailure> {
         let request = serialize_api_response(&BackupRequest { list, cursor })?;
-        parse_api_response(&self.through.post_for(&self.path, &request, BACKUP_PAGE_EXTRA_TIMEOUT)?)
+        parse_api_response(&self.through.post_with_extra_timeout(
+            &self.path,
+            &request,
+            BACKUP_PAGE_EXTRA_TIMEOUT,
+        )?)
     }
 }
 

@@ -100,12 +100,12 @@ impl DevClusterLinkProxy {
     }
 
     /// Returns the address of a node's plug.
-    pub(super) fn plug(&self, node: u16) -> SocketAddr {
+    pub(super) fn proxy_address_of(&self, node: u16) -> SocketAddr {
         self.plugs[usize::from(node)].address
     }
 
     /// Sets the process of a node, by which its connections are recognised.
-    pub(super) fn runs_as(&self, node: u16, process: Option<u32>) {
+    pub(super) fn set_node_process_id(&self, node: u16, process: Option<u32>) {
         *self.plugs[usize::from(node)].process.write() = process;
     }
 
@@ -141,7 +141,7 @@ impl UnorderedNodePairs {
     }
 
     /// Returns whether the cable between two nodes is cut. A sender that is not a node has no cable that could be cut.
-    fn has(&self, one: Option<u16>, other: u16) -> bool {
+    fn contains_pair(&self, one: Option<u16>, other: u16) -> bool {
         one.is_some_and(|one| self.0.contains(&(one.min(other), one.max(other))))
     }
 }
@@ -172,7 +172,7 @@ async fn proxy_datagrams(
         // Errors here are about earlier datagrams, which may be lost.
         let Ok((len, source)) = plug.udp.recv_from(&mut datagram).await else { continue };
         let from = (0..).zip(plugs.iter()).find(|(_, plug)| plug.node == source).map(|(index, _)| index);
-        if !cut.borrow().has(from, to) {
+        if !cut.borrow().contains_pair(from, to) {
             network.send(CableDatagram { from, to, bytes: datagram[..len].to_vec() });
         }
     }
@@ -238,13 +238,13 @@ async fn proxy_tcp_connection(
     network: &EmulatedNetwork,
     line: Option<&WanLinkQuality>,
 ) -> io::Result<()> {
-    if cut.borrow().has(from, to) {
+    if cut.borrow().contains_pair(from, to) {
         // No connection opens over a cut cable. Its node gives it up, or connects again once the cable is repaired.
         let mut lost = [0; 256];
         let given_up = async { while stream.read(&mut lost).await.is_ok_and(|len| len > 0) {} };
         tokio::select! {
             () = given_up => {}
-            _ = cut.wait_for(|cut| !cut.has(from, to)) => {}
+            _ = cut.wait_for(|cut| !cut.contains_pair(from, to)) => {}
         }
         return Ok(());
     }
@@ -253,7 +253,7 @@ async fn proxy_tcp_connection(
     stream.set_nodelay(true)?;
     onward.set_nodelay(true)?;
     let (there, back) = (stream.split(), onward.split());
-    let is_cut = |cut: &UnorderedNodePairs| cut.has(from, to);
+    let is_cut = |cut: &UnorderedNodePairs| cut.contains_pair(from, to);
     tokio::select! {
         ended = proxy_one_direction(there.0, forward, line, back.1.as_ref(), cut.clone(), is_cut) => ended,
         ended = proxy_one_direction(back.0, backward, line, there.1.as_ref(), cut, is_cut) => ended,
@@ -325,8 +325,8 @@ mod tests {
     fn pairs_have_no_order() {
         let mut pairs = UnorderedNodePairs::default();
         pairs.insert(2, 0);
-        assert!(pairs.has(Some(0), 2) && pairs.has(Some(2), 0));
-        assert!(!pairs.has(Some(0), 1) && !pairs.has(None, 2));
+        assert!(pairs.contains_pair(Some(0), 2) && pairs.contains_pair(Some(2), 0));
+        assert!(!pairs.contains_pair(Some(0), 1) && !pairs.contains_pair(None, 2));
     }
 
     /// This process plays both nodes. The one that dials is the first.
@@ -342,8 +342,8 @@ mod tests {
         )
         .await
         .unwrap();
-        cables.runs_as(0, Some(std::process::id()));
-        let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
+        cables.set_node_process_id(0, Some(std::process::id()));
+        let mut dialled = TcpStream::connect(cables.proxy_address_of(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
         dialled.write_all(b"before").await.unwrap();
         let mut bytes = [0; 6];
@@ -351,8 +351,8 @@ mod tests {
 
         cables.cut_off(0);
         dialled.write_all(b"during").await.unwrap();
-        let _late = TcpStream::connect(cables.plug(1)).await.unwrap();
-        one.1.send_to(b"lost", cables.plug(1)).await.unwrap();
+        let _late = TcpStream::connect(cables.proxy_address_of(1)).await.unwrap();
+        one.1.send_to(b"lost", cables.proxy_address_of(1)).await.unwrap();
         // No event shows that nothing arrives, so the test waits for a short time.
         assert!(timeout(Duration::from_millis(200), two.0.accept()).await.is_err());
         assert_eq!(accepted.try_read(&mut bytes).unwrap_err().kind(), io::ErrorKind::WouldBlock);
@@ -360,10 +360,10 @@ mod tests {
         cables.repair();
         timeout(PATIENCE, accepted.read_exact(&mut bytes)).await.unwrap().unwrap();
         assert_eq!(&bytes, b"during");
-        one.1.send_to(b"kept", cables.plug(1)).await.unwrap();
+        one.1.send_to(b"kept", cables.proxy_address_of(1)).await.unwrap();
         let mut datagram = [0; 16];
         let (len, source) = timeout(PATIENCE, two.1.recv_from(&mut datagram)).await.unwrap().unwrap();
-        assert_eq!((&datagram[..len], source), (&b"kept"[..], cables.plug(0)));
+        assert_eq!((&datagram[..len], source), (&b"kept"[..], cables.proxy_address_of(0)));
     }
 
     #[tokio::test]
@@ -375,7 +375,7 @@ mod tests {
             DevClusterLinkProxy::lay(nodes.into_iter(), CableLayout::Full, WanLinkQuality::new(9), wifi)
                 .await
                 .unwrap();
-        let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
+        let mut dialled = TcpStream::connect(cables.proxy_address_of(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
         let (began, sent, mut received) = (std::time::Instant::now(), vec![7; 100_000], Vec::new());
         dialled.write_all(&sent).await.unwrap();
@@ -396,13 +396,13 @@ mod tests {
         )
         .await
         .unwrap();
-        let mut dialled = TcpStream::connect(cables.plug(1)).await.unwrap();
+        let mut dialled = TcpStream::connect(cables.proxy_address_of(1)).await.unwrap();
         let (mut accepted, _) = two.0.accept().await.unwrap();
         cables.network.set_loss(20.0);
         let mut arrived = 0;
         for _ in 0..10 {
             for _ in 0..100 {
-                one.1.send_to(b"x", cables.plug(1)).await.unwrap();
+                one.1.send_to(b"x", cables.proxy_address_of(1)).await.unwrap();
             }
             while timeout(Duration::from_millis(100), two.1.recv(&mut [0])).await.is_ok() {
                 arrived += 1;

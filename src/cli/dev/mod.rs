@@ -82,16 +82,16 @@ impl DevArgs {
             )));
         }
         let ports = DevClusterPorts::new(self.base_port);
-        if let Some((what, address, error)) = ports.taken(self.nodes + self.edges) {
+        if let Some((what, address, error)) = ports.first_port_in_use(self.nodes + self.edges) {
             return Err(CommandFailure::Children(format!(
                 "cannot use {address} for {what}: {error}; stop what uses it, or give another --base-port (MQTT ports count \
                  from it, cluster ports from 6000 above, HTTP ports from 16200 above)"
             )));
         }
-        runtime_with(None)?.block_on(self.serve(ports))
+        runtime_with(None)?.block_on(self.run_dev_cluster(ports))
     }
 
-    async fn serve(&self, ports: DevClusterPorts) -> Result<(), CommandFailure> {
+    async fn run_dev_cluster(&self, ports: DevClusterPorts) -> Result<(), CommandFailure> {
         let mut stop = StopSignals::new(false)?;
         let data = TempDataDirs::create()
             .map_err(|error| CommandFailure::System("cannot make a directory for the nodes' data", error))?;
@@ -153,14 +153,14 @@ impl DevArgs {
                 Some((name, status)) = nodes.next_exit() => {
                     print_prefixed_line(&name, &format!("the node's process ended: {status}"));
                 }
-                Some(line) = next_stdin_line(&mut lines) => self.obey(&line, nodes, &cables).await,
+                Some(line) = next_stdin_line(&mut lines) => self.run_typed_command(&line, nodes, &cables).await,
                 // No node runs, and no console input can start one.
                 else => return Err(CommandFailure::Children("no node is left".to_owned())),
             }
         }
     }
 
-    async fn obey(&self, line: &str, nodes: &mut NodeProcesses, cables: &DevClusterLinkProxy) {
+    async fn run_typed_command(&self, line: &str, nodes: &mut NodeProcesses, cables: &DevClusterLinkProxy) {
         let done = match DevConsoleCommand::parse(line, self.nodes + self.edges) {
             None => return,
             Some(Err(mistake)) => mistake,
@@ -314,7 +314,7 @@ impl NodeProcesses {
         let mut child = start_process(&name, index, self, cables)
             .map_err(|error| CommandFailure::System("cannot start a process for a node", error))?;
         if !self.is_edge(index) {
-            cables.runs_as(index, child.id());
+            cables.set_node_process_id(index, child.id());
         }
         self.running.insert(index, RunningProcess { id: child.id(), _input: child.stdin.take() });
         let ready = spawn_output_printers(&name, &mut child);
@@ -418,12 +418,12 @@ fn start_process(
     if nodes.is_edge(index) {
         command.arg("--edge-token-file").arg(data.file(&nodes.short_name(index)));
     } else {
-        command.arg(format!("--advertise-cluster={}", cables.plug(index)));
+        command.arg(format!("--advertise-cluster={}", cables.proxy_address_of(index)));
         command.args(has_sites.then(|| format!("--site=site{}", cables.lines.site_of(index) + 1)));
         // The first node is never behind NAT.
         let former =
             index.checked_sub(1).map(|former| if cables.network.profile.behind_nat > 0 { 0 } else { former });
-        command.args(former.map(|former| format!("--join={}", cables.plug(former))));
+        command.args(former.map(|former| format!("--join={}", cables.proxy_address_of(former))));
         if *has_config {
             command.arg("--config").arg(data.file(CONFIG_FILE));
         }

@@ -68,12 +68,12 @@ impl EmulatedNetwork {
 
     pub fn send(&self, datagram: CableDatagram) {
         let (nodes, len) = (numbers(datagram.from, datagram.to), datagram.bytes.len());
-        self.change(|traffic, now| traffic.emulator.send_datagram(now, nodes, len, datagram));
+        self.update_in_flight(|traffic, now| traffic.emulator.send_datagram(now, nodes, len, datagram));
     }
 
     /// Opens a stream. Returns the direction to the dialled node, and the direction back.
     pub async fn connect(&self, from: Option<u16>, to: u16) -> io::Result<[StreamDirection<'_>; 2]> {
-        let [there, mut back] = self.change(|traffic, now| {
+        let [there, mut back] = self.update_in_flight(|traffic, now| {
             let id = traffic.next_end;
             traffic.next_end += 2;
             traffic.emulator.connect(now, numbers(from, to), id);
@@ -109,7 +109,7 @@ impl EmulatedNetwork {
         }
     }
 
-    fn change<T>(&self, change: impl FnOnce(&mut InFlightTraffic, Duration) -> T) -> T {
+    fn update_in_flight<T>(&self, change: impl FnOnce(&mut InFlightTraffic, Duration) -> T) -> T {
         let result = change(&mut self.traffic.lock(), self.began.elapsed());
         self.changed.notify_one();
         result
@@ -125,7 +125,9 @@ impl StreamDirection<'_> {
     ) -> io::Result<()> {
         let (network, sender, window) =
             (self.network, self.receiver ^ 1, Semaphore::new(STREAM_UNREAD_BYTES_MAX));
-        let write = |bytes: &[u8]| network.change(|traffic, now| traffic.emulator.write(now, sender, bytes));
+        let write = |bytes: &[u8]| {
+            network.update_in_flight(|traffic, now| traffic.emulator.write(now, sender, bytes))
+        };
         let send = async {
             let mut bytes = vec![0; STREAM_UNREAD_BYTES_MAX / 4];
             while let Ok(len @ 1..) = from.read(&mut bytes).await {

@@ -42,7 +42,7 @@ impl DevClusterPorts {
     }
 
     /// Returns the first port that is in use, with its purpose, or `None` if all are free.
-    pub(super) fn taken(self, nodes: u16) -> Option<(&'static str, SocketAddr, std::io::Error)> {
+    pub(super) fn first_port_in_use(self, nodes: u16) -> Option<(&'static str, SocketAddr, std::io::Error)> {
         let tcp = |address| TcpListener::bind(address).map(drop);
         let both = |address| tcp(address).and_then(|()| UdpSocket::bind(address).map(drop));
         for index in 0..nodes {
@@ -86,7 +86,7 @@ mod tests {
         let held = std::iter::repeat_with(bind).find(fits).unwrap();
         let port = port(&held);
         let ports = DevClusterPorts { base: port - DevClusterPorts::CLUSTER };
-        let (what, address, _) = ports.taken(1).expect("a taken port");
+        let (what, address, _) = ports.first_port_in_use(1).expect("a taken port");
         // Other programs may use the MQTT and HTTP ports beside it. The cluster port is used by this test.
         assert!(what != "cluster" || address.port() == port, "{what} {address}");
     }

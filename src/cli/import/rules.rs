@@ -58,7 +58,7 @@ pub(super) fn translate_emqx_acl(
     if !is_complete {
         writer.result.notes.add(text.lines().count(), AclImportDifference::NoMatch);
     }
-    writer.note_withheld();
+    writer.note_bypassable_denials();
     Ok(writer.result)
 }
 
@@ -137,7 +137,7 @@ impl<'a> AclWriter<'a> {
         let eq = if is_eq && filter.is_some() { "eq " } else { "" };
         let filter = filter.unwrap_or_else(|| covering_topic_filter(topic));
         let from = clients.from.map(|network| format!("from {network} ")).unwrap_or_default();
-        let accesses = rule.access.words(rule.allows, !is_eq);
+        let accesses = rule.access.acl_line_keywords(rule.allows, !is_eq);
         let kind = match &clients.who {
             ClientSelector::Everybody => "pattern",
             _ if accesses.is_empty() => return,
@@ -179,7 +179,7 @@ impl<'a> AclWriter<'a> {
     }
 
     /// Notes the denials that a wider subscription gets round in EMQX, because a later rule allows that subscription.
-    fn note_withheld(&mut self) {
+    fn note_bypassable_denials(&mut self) {
         let mut later: Vec<&ReadAccessRule<'_>> = Vec::new();
         for rule in self.reading.iter().rev() {
             if rule.allows {
@@ -201,7 +201,7 @@ impl<'a> AclWriter<'a> {
 impl EmqxAccess {
     /// Returns the conditions and the access word of each line. `may_write` is `false` for a rule that no publish
     /// matches.
-    fn words(&self, allows: bool, may_write: bool) -> Vec<String> {
+    fn acl_line_keywords(&self, allows: bool, may_write: bool) -> Vec<String> {
         let (reads, writes) = (self.reads, self.writes && may_write);
         let qos = match &self.qos[..] {
             [0, 1, 2] => String::new(),

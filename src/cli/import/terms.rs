@@ -77,7 +77,7 @@ impl ErlangTermReader<'_> {
         }
     }
 
-    fn takes(&mut self, sign: &str) -> bool {
+    fn consume_if_next(&mut self, sign: &str) -> bool {
         self.peek();
         let rest = self.rest.strip_prefix(sign);
         self.rest = rest.unwrap_or(self.rest);
@@ -85,7 +85,7 @@ impl ErlangTermReader<'_> {
     }
 
     fn expect(&mut self, sign: &str, fault: &'static str) -> Result<(), ErlangTermError> {
-        if self.takes(sign) { Ok(()) } else { self.fail(fault) }
+        if self.consume_if_next(sign) { Ok(()) } else { self.fail(fault) }
     }
 
     fn term(&mut self, depth: usize) -> Result<ErlangTerm, ErlangTermError> {
@@ -104,7 +104,7 @@ impl ErlangTermReader<'_> {
                 }
                 let text = self.quoted('"')?;
                 // Without it, Erlang keeps one byte of each character.
-                if !self.takes("/utf8") && !text.is_ascii() {
+                if !self.consume_if_next("/utf8") && !text.is_ascii() {
                     return self.fail("a binary with characters beyond ASCII needs /utf8 behind its string");
                 }
                 self.expect(">>", "a binary ends with >>")?;
@@ -124,8 +124,8 @@ impl ErlangTermReader<'_> {
 
     fn sequence(&mut self, begin: &str, end: &str, depth: usize) -> Result<Vec<ErlangTerm>, ErlangTermError> {
         let mut terms = Vec::new();
-        self.takes(begin);
-        while !self.takes(end) {
+        self.consume_if_next(begin);
+        while !self.consume_if_next(end) {
             if !terms.is_empty() {
                 self.expect(",", "a comma or a closing bracket is missing")?;
             }

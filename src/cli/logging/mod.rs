@@ -39,7 +39,7 @@ impl ProcessLog {
     }
 
     /// Regularly logs how many lines were dropped or lost. Never returns.
-    pub(super) async fn tell_missing(&self) -> Infallible {
+    pub(super) async fn report_dropped_lines(&self) -> Infallible {
         let mut ticks = tokio::time::interval(limiter::LOG_RATE_LIMIT_WINDOW);
         let mut reported = 0;
         loop {

@@ -160,7 +160,8 @@ fn summary(
 
 /// Returns a table with the addresses of the nodes whose names do not have them, or nothing.
 fn address_table(nodes: impl Iterator<Item = (String, String)>, width: Option<usize>) -> String {
-    let mut rows = nodes.filter(|(name, address)| NodeOverview::adds_to_name(name, address)).peekable();
+    let mut rows =
+        nodes.filter(|(name, address)| NodeOverview::address_adds_to_name(name, address)).peekable();
     if rows.peek().is_none() {
         return String::new();
     }

@@ -87,7 +87,11 @@ impl ConfigChangeFlags {
             self.by.clone().or_else(|| std::env::var("SUDO_USER").or_else(|_| std::env::var("USER")).ok());
         let by = by.or_else(|| Some("the command".to_owned()));
         let send = |dry_run, base| {
-            self.client.target.post_for(path, &body(by.clone(), dry_run, base)?, Duration::from_secs(20))
+            self.client.target.post_with_extra_timeout(
+                path,
+                &body(by.clone(), dry_run, base)?,
+                Duration::from_secs(20),
+            )
         };
         let mut answer = send(true, None)?;
         let AppliedView { revision, removes, deletes, .. } = parse_api_response(&answer)?;

@@ -127,7 +127,11 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
 impl RotateCookieArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let request = serialize_api_response(&RotateCookieRequest { force: self.force })?;
-        let body = self.client.target.post_for("/api/v1/rotate-cookie", &request, COOKIE_ROTATION_TIMEOUT)?;
+        let body = self.client.target.post_with_extra_timeout(
+            "/api/v1/rotate-cookie",
+            &request,
+            COOKIE_ROTATION_TIMEOUT,
+        )?;
         if self.client.json {
             return print(&body);
         }

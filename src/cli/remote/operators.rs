@@ -88,7 +88,7 @@ impl AddOperatorArgs {
         let AddOperatorArgs { name, role, payloads, password, replace, client } = self;
         let hash = || {
             let password = ask_password()?;
-            team::Operators::check_password(&password)
+            team::Operators::check_password_length(&password)
                 .map_err(|why| CommandFailure::Usage(why.to_owned()))?;
             Ok::<_, CommandFailure>(verifiers_of(&password, false)?.remove(0))
         };

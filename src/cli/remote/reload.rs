@@ -21,7 +21,8 @@ pub(in crate::cli) struct ReloadArgs {
 
 impl ReloadArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        let body = self.client.target.post_for("/api/v1/reload", "{}", RELOAD_RESPONSE_TIMEOUT)?;
+        let body =
+            self.client.target.post_with_extra_timeout("/api/v1/reload", "{}", RELOAD_RESPONSE_TIMEOUT)?;
         if self.client.json {
             return print(&body);
         }

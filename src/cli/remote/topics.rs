@@ -49,7 +49,7 @@ impl TopicsArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let (seconds, limit) = (self.time.as_secs().to_string(), self.limit.to_string());
         let parameters = [("seconds", &*seconds), ("limit", &*limit), ("scope", self.scope.name())];
-        let body = self.client.target.ask_after(self.time, "/api/v1/top-topics", &parameters)?;
+        let body = self.client.target.get_with_extra_timeout(self.time, "/api/v1/top-topics", &parameters)?;
         if self.client.json {
             return print(&body);
         }

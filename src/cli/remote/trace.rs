@@ -142,8 +142,8 @@ impl TracePrinter {
             } else if let Some(data) = line.strip_prefix("data: ") {
                 match event.as_str() {
                     "trace" => self.begin(parse_api_response(data)?),
-                    "event" => self.tell(parse_api_response(data)?, data)?,
-                    "missing" => self.miss(parse_api_response::<MissingView>(data)?.missing),
+                    "event" => self.print_traced_event(parse_api_response(data)?, data)?,
+                    "missing" => self.report_missing_nodes(parse_api_response::<MissingView>(data)?.missing),
                     "end" => return Ok(TraceEnd::Over),
                     _ => {}
                 }
@@ -162,7 +162,7 @@ impl TracePrinter {
         self.trace = Some(view.trace);
     }
 
-    fn tell(&mut self, view: TracedView, data: &str) -> Result<(), CommandFailure> {
+    fn print_traced_event(&mut self, view: TracedView, data: &str) -> Result<(), CommandFailure> {
         let last = self.last.entry(view.node.clone()).or_default();
         if view.event.number <= *last {
             return Ok(());
@@ -178,7 +178,7 @@ impl TracePrinter {
     }
 
     /// Reports nodes whose events are missing, once each time that happens.
-    fn miss(&mut self, missing: Vec<Missing>) {
+    fn report_missing_nodes(&mut self, missing: Vec<Missing>) {
         let news: Vec<Missing> = missing.iter().filter(|it| !self.missing.contains(it)).cloned().collect();
         print_unresponsive_nodes(&news);
         for Missing { node, .. } in &self.missing {

@@ -287,7 +287,7 @@ fn buffers(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     let stats = model.stats.iter().flat_map(|stats| &stats.nodes);
     let mut pairs: Vec<_> =
         stats.flat_map(|node| node.peers.iter().map(move |peer| (node.node.clone(), peer.clone()))).collect();
-    pairs.thin_sort_by_key(|(_, peer)| std::cmp::Reverse((peer.unacked_bytes, peer.unacked)));
+    pairs.small_code_sort_by_key(|(_, peer)| std::cmp::Reverse((peer.unacked_bytes, peer.unacked)));
     clamp_scroll_position(model, pairs.len(), area);
     let rows = pairs.iter().skip(model.row).map(|(from, peer)| {
         let rates = model.peer_rates(from, &peer.node);

@@ -47,7 +47,7 @@ impl MemberAddressHints {
 
 impl AddressBook {
     /// Handles the addresses that this node has now.
-    pub fn handle_own(&mut self, addresses: Vec<SocketAddr>, now: Instant) {
+    pub fn handle_own_addresses(&mut self, addresses: Vec<SocketAddr>, now: Instant) {
         self.own.replace(addresses, now);
     }
 
@@ -70,7 +70,7 @@ impl AddressBook {
     }
 
     /// Handles all nodes that answer by mDNS now. Returns whether they or their addresses have changed.
-    pub fn handle_found(&mut self, found: BTreeMap<NodeName, Vec<SocketAddr>>, now: Instant) -> bool {
+    pub fn handle_mdns_results(&mut self, found: BTreeMap<NodeName, Vec<SocketAddr>>, now: Instant) -> bool {
         let has_changed = !self.found.iter().map(|(name, hints)| (name, &hints.addresses)).eq(&found);
         self.found.retain(|name, _| found.contains_key(name));
         for (name, addresses) in found {
@@ -101,17 +101,17 @@ impl AddressBook {
     }
 
     /// Returns the address of the last link to a member.
-    pub fn proven(&self, name: &NodeName) -> Option<SocketAddr> {
+    pub fn last_link_address(&self, name: &NodeName) -> Option<SocketAddr> {
         self.members.get(name)?.proven
     }
 
-    /// Like [`AddressBook::proven`], but `None` for a member that only has a fixed advertised address.
+    /// Like [`AddressBook::last_link_address`], but `None` for a member that only has a fixed advertised address.
     pub fn last_seen_at(&self, name: &NodeName) -> Option<SocketAddr> {
         self.members.get(name).filter(|it| !it.announced.addresses.is_empty())?.proven
     }
 
     /// Returns whether a member announces the addresses of its machine, and not one that the operator has chosen.
-    pub fn announces(&self, name: &NodeName) -> bool {
+    pub fn announces_machine_addresses(&self, name: &NodeName) -> bool {
         self.members.get(name).is_some_and(|it| !it.announced.addresses.is_empty())
     }
 
@@ -129,11 +129,15 @@ impl AddressBook {
     pub fn candidates(&self, name: &NodeName, advertised: Option<SocketAddr>) -> Vec<SocketAddr> {
         let mut hints: Vec<_> =
             self.members.get(name).map(|it| &it.announced).into_iter().chain(self.found.get(name)).collect();
-        hints.thin_sort_by_key(|it| std::cmp::Reverse(it.changed));
+        hints.small_code_sort_by_key(|it| std::cmp::Reverse(it.changed));
         let hinted = hints.into_iter().flat_map(|it| &it.addresses).copied();
         let mut candidates = Vec::new();
-        for address in
-            self.proven(name).into_iter().chain(advertised).chain(self.outer.of(name)).chain(hinted)
+        for address in self
+            .last_link_address(name)
+            .into_iter()
+            .chain(advertised)
+            .chain(self.outer.of(name))
+            .chain(hinted)
         {
             if !candidates.contains(&address) && !self.own().contains(&address) {
                 candidates.push(address);
@@ -180,7 +184,7 @@ mod tests {
     #[test]
     fn an_address_that_every_machine_has_is_not_dialled() {
         let (mut book, b, now) = (AddressBook::default(), start(1), Instant::now());
-        book.handle_own(vec![at(17), at(1)], now);
+        book.handle_own_addresses(vec![at(17), at(1)], now);
         book.handle_announced(&b, vec![at(17), at(2)], now);
         assert_eq!(book.candidates(&b.name, Some(at(17))), [at(2)]);
         assert_eq!(book.gossip_addresses(&b.name, at(17))[0], at(2));
@@ -190,7 +194,7 @@ mod tests {
     fn only_a_link_changes_a_remembered_address() {
         let (mut book, b, now) = (AddressBook::default(), start(1), Instant::now());
         book.handle_link(&b, at(2), &[at(2)]);
-        book.handle_found([(b.name.clone(), vec![at(66)])].into(), now);
+        book.handle_mdns_results([(b.name.clone(), vec![at(66)])].into(), now);
         assert_eq!(book.candidates(&b.name, Some(at(2))), [at(2), at(66)]);
         assert_eq!(book.gossip_addresses(&b.name, at(2)), [at(2)]);
         book.handle_link(&b, at(3), &[at(3)]);

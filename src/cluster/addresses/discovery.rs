@@ -39,10 +39,10 @@ impl MdnsNodeBeacon {
     /// Returns the mDNS service that announces this node. Its instance name changes with the addresses and keys, so
     /// that no cache has outdated records under that name.
     pub fn service(&self, at: &[SocketAddr]) -> Option<MdnsService> {
-        let tags = Vec::from_iter(self.tags(&self.me)).join(" ");
+        let tags = Vec::from_iter(self.cookie_hmac_tags(&self.me)).join(" ");
         let instance = format!(
             "rumormq-{}-{:08x}",
-            self.tags(&self.me).next()?,
+            self.cookie_hmac_tags(&self.me).next()?,
             crc32fast::hash(format!("{tags}{at:?}").as_bytes())
         );
         let text = vec![("node".to_owned(), self.me.to_string()), ("tags".to_owned(), tags)];
@@ -73,13 +73,14 @@ impl MdnsNodeBeacon {
         let value =
             |key: &str| service.text.iter().find(|it| it.0.eq_ignore_ascii_case(key)).map(|it| &*it.1);
         let (name, tags) = (NodeName::parse(value("node")?).ok()?, value("tags")?);
-        let is_member = name != self.me && self.tags(&name).any(|own| tags.split(' ').any(|tag| tag == own));
+        let is_member =
+            name != self.me && self.cookie_hmac_tags(&name).any(|own| tags.split(' ').any(|tag| tag == own));
         is_member.then_some(name)
     }
 
     /// Returns an HMAC of the site and `name` for each accepted cookie. An outsider can replay these tags, but cannot
     /// forge tags for other names.
-    fn tags(&self, name: &NodeName) -> impl Iterator<Item = String> {
+    fn cookie_hmac_tags(&self, name: &NodeName) -> impl Iterator<Item = String> {
         let text = format!("rumormq mdns {} {name}", self.site);
         self.keys.iter().map(move |key| hex::encode(&hmac::sign(key, text.as_bytes()).as_ref()[..8]))
     }

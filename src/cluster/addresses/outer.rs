@@ -82,7 +82,7 @@ impl NatPublicAddresses {
     }
 
     /// Returns when another node has last told of a new address of this member.
-    pub fn told_at(&self, name: &NodeName) -> Option<Instant> {
+    pub fn new_address_gossiped_at(&self, name: &NodeName) -> Option<Instant> {
         self.told.get(name).map(|(_, at)| *at)
     }
 }

@@ -44,7 +44,7 @@ pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialO
         let mut members = cluster.context.members.addresses();
         members.retain(|(member, ..)| cluster.context.peers.link_to(&member.name).is_some());
         for (member, advertised, _) in members {
-            let answered = cluster.transport.locator.book().proven(&member.name);
+            let answered = cluster.transport.locator.book().last_link_address(&member.name);
             addresses.retain(|address| *address != advertised && Some(*address) != answered);
         }
     }
@@ -139,9 +139,10 @@ pub async fn dial_missing(cluster: Arc<Cluster>, name: NodeName, host: String) {
     let mut found = resolve(&host).await.unwrap_or_default();
     found.retain(|it| !own.contains(it));
     let dial = Dial { plan: DialPlan::Tcp, round_trip: None, is_metered: true };
-    let accepts = |hello: &LinkHello| hello.incarnation_id.name == name && transport.seeks(&name);
+    let accepts =
+        |hello: &LinkHello| hello.incarnation_id.name == name && transport.should_search_for_member(&name);
     if let Ok((address, opened)) = socket::connect_to_any(found, |it| transport.connect(it, dial)).await
-        && transport.seeks(&name)
+        && transport.should_search_for_member(&name)
     {
         run_dialed_connection(&cluster, address, Ok(opened), dial, &accepts).await;
     }
@@ -190,7 +191,7 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
 
 /// Replaces a working WAN link by one over the transport `to`. The future ends when the new link has ended.
 ///
-/// The old link loses its last frames, which breaks off a session's move. With `may_yield`, the old link stays if a
+/// The old link loses its last frames, which breaks off a session's move. With `may_yield_to_session_move`, the old link stays if a
 /// session is moving.
 pub fn change_transport(
     cluster: Arc<Cluster>,
@@ -207,7 +208,7 @@ pub fn change_transport(
             |hello: &LinkHello| hello.incarnation_id == end && !(may_yield && cluster.handovers.has_moves());
         match cluster.transport.connect(address, dial).await {
             _ if !is_wanted() => {}
-            Err(_) if to == LinkTransport::Quic => cluster.transport.warn_of_quic(&end.name, address),
+            Err(_) if to == LinkTransport::Quic => cluster.transport.warn_quic_blocked(&end.name, address),
             opened => drop(run_dialed_connection(&cluster, address, opened, dial, &accepts).await),
         }
     })

@@ -40,7 +40,7 @@ impl DialTimers {
         let has_data = |name| context.peers.find(name).is_some_and(|peer| !peer.stream().is_empty());
         let with_data =
             members.iter().map(|(name, _)| name).filter(|name| has_data(name)).cloned().collect_set();
-        members.thin_sort_by_key(|(name, it)| {
+        members.small_code_sort_by_key(|(name, it)| {
             (transport.dialer().failures(name), !it.status.heard, !with_data.contains(name))
         });
         let lacks_link = !members.is_empty();
@@ -48,7 +48,7 @@ impl DialTimers {
 
         // A node that reaches all members needs no seeds. A node without links also tries the members that it knew.
         let is_cut_off = context.sites.round_trip().is_zero() && context.sites.wan_links().is_empty();
-        let is_lacking = transport.lacks_member(&sets.node());
+        let is_lacking = transport.has_unreachable_site_member(&sets.node());
         self.since = [(self.since[0], is_cut_off), (self.since[1], is_lacking)]
             .map(|(since, holds)| holds.then(|| since.unwrap_or(now)));
         let [cut_off_for, lacking_for] =
@@ -71,7 +71,7 @@ impl DialTimers {
         if self.next_search.is_some_and(|at| now < at) {
             return;
         }
-        let mut sought = cluster.transport.sought_addresses();
+        let mut sought = cluster.transport.missing_member_addresses();
         let next = (!sought.is_empty())
             .then(|| now + MISSING_MEMBER_DIAL_EVERY + 32 * cluster.transport.conditions().pause());
         if std::mem::replace(&mut self.next_search, next).and(next).is_some() {
@@ -99,7 +99,7 @@ fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
             outcome == DialOutcome::Itself && (config.seeds.contains(&seed) || !config.addressing.announces);
         cluster.transport.dialer().note_outcome(seed, outcome);
         cluster.transport.dialer().end(&target, clock::since(now), itself);
-        cluster.transport.review_topology();
+        cluster.transport.wake_topology_task();
     });
 }
 
@@ -128,9 +128,9 @@ fn dial_member(
             && is_answered()
             && let Some(address) = candidates.first()
         {
-            cluster.transport.warn_of_quic(&name, *address);
+            cluster.transport.warn_quic_blocked(&name, *address);
         }
         cluster.transport.dialer().end(&target, clock::since(now), outcome == DialOutcome::Itself);
-        cluster.transport.review_topology();
+        cluster.transport.wake_topology_task();
     });
 }

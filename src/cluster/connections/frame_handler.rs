@@ -70,7 +70,7 @@ impl FrameHandler {
                 peer: peer.clone(),
                 origin: incarnation_id.clone(),
                 received: received.clone(),
-                floors: cluster.streams.shared_floors(),
+                floors: cluster.streams.shared_retention_pins(),
                 is_held: false.into(),
             }),
             peer,
@@ -85,7 +85,7 @@ impl FrameHandler {
     }
 
     /// Returns whether this handler tracks its stream position in `received`, and not in a record that was replaced.
-    pub fn counts_in(&self, received: &Received) -> bool {
+    pub fn tracks_position_in(&self, received: &Received) -> bool {
         Arc::ptr_eq(&self.received, received)
     }
 
@@ -108,7 +108,7 @@ impl FrameHandler {
                 let ack = ForwardAck::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
                 self.peer.handle_ack(&self.incarnation_id, ack, now);
                 if ack.is_pinned {
-                    cluster.context.host.want_batch();
+                    cluster.context.host.request_save();
                 }
             }
             kind::FORWARD_SKIP => {
@@ -127,19 +127,24 @@ impl FrameHandler {
             }
             kind::ASK_POSITION => {
                 let StreamPositionRequest { token } = decode_frame_body(frame)?;
-                let received = self.received.lock().sequence_for_origin();
+                let received = self.received.lock().origin_resume_sequence();
                 // Repeat the last acknowledgement, which a relay may have dropped.
                 self.turn.acknowledge |= self.relayed;
                 // The peer asks only when it uses a relay. If this node still uses the direct link, check that the link
                 // works.
-                self.peer.link().filter(|_| self.peer.first_hop().is_none()).inspect(|link| link.test(now));
+                self.peer
+                    .link()
+                    .filter(|_| self.peer.destination_and_first_relay().is_none())
+                    .inspect(|link| link.test(now));
                 append_small_frame(
                     &mut self.turn.answers,
                     kind::POSITION,
                     &StreamPositionReply { token, received },
                 );
             }
-            kind::POSITION => self.peer.handle_position(&self.incarnation_id, decode_frame_body(frame)?, now),
+            kind::POSITION => {
+                self.peer.handle_stream_position(&self.incarnation_id, decode_frame_body(frame)?, now)
+            }
             kind::HANDOVER => match ReplicaMessage::read(frame.body) {
                 Some(message) => cluster.replicas.handle_message(&self.incarnation_id, message),
                 None if let Some(message) = CustodyMessage::read(frame.body) => {
@@ -162,9 +167,9 @@ impl FrameHandler {
                 });
             }
             kind::MEMBERSHIP => cluster.transport.handle_membership(&self.incarnation_id, frame.body),
-            kind::LETTER => return self.handle_letter(cluster, frame.body, now),
+            kind::LETTER => return self.handle_relayed_frame(cluster, frame.body, now),
             kind::LETTER_ACK => {
-                self.peer.handle_letter_ack(&self.incarnation_id, decode_frame_body(frame)?, now)
+                self.peer.handle_reliable_frame_ack(&self.incarnation_id, decode_frame_body(frame)?, now)
             }
             kind::GOODBYE => cluster.handle_goodbye(&self.incarnation_id, now),
             _ => return Ok(false),
@@ -195,7 +200,7 @@ impl FrameHandler {
     }
 
     /// Returns the acknowledgement that was held back, if it is time to send it.
-    pub fn held_answer(&mut self, now: Instant) -> Option<Vec<u8>> {
+    pub fn poll_delayed_ack(&mut self, now: Instant) -> Option<Vec<u8>> {
         let mut answer = Vec::new();
         if self.is_held() {
             self.acknowledge(&mut answer, now);
@@ -212,7 +217,7 @@ impl FrameHandler {
         }
     }
 
-    fn handle_letter(
+    fn handle_relayed_frame(
         &mut self,
         cluster: &Arc<Cluster>,
         body: &[u8],
@@ -223,7 +228,7 @@ impl FrameHandler {
         let (frame, _) = LinkFrame::parse(content)?
             .filter(|(frame, _)| frame.kind != kind::LETTER)
             .ok_or_else(malformed)?;
-        let (is_next, next) = self.peer.admit_letter(&self.incarnation_id, head);
+        let (is_next, next) = self.peer.admit_reliable_frame(&self.incarnation_id, head);
         self.turn.letters = Some(next);
         Ok(!is_next || self.handle_frame(cluster, frame, now)?)
     }
@@ -231,7 +236,7 @@ impl FrameHandler {
     fn handle_forward(&mut self, frame: LinkFrame<'_>, now: Instant) -> Result<(), LinkError> {
         let FrameHandler { received, inbound, origin, turn, relayed, way, deferred, .. } = self;
         if frame.late {
-            inbound.expect_late();
+            inbound.begin_delayed_burst();
         }
         forward::read(frame.body, now, |place, application, addressees| {
             let publish = PublishId { origin: *origin, number: place.publication.number };

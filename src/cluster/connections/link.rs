@@ -93,8 +93,8 @@ pub async fn run(
         cluster.transport.note_handshake(&hello, remote, dialled);
         let (peer, received) = opened?;
         cluster.transport.locator.handle_link(&hello, remote, dialled);
-        cluster.transport.note_present(clock::now());
-        reader.expect_peer(peer.clone(), received);
+        cluster.transport.refresh_present_members(clock::now());
+        reader.accept_frames_from(peer.clone(), received);
         cluster.paths.review(clock::now());
         RemoteEnd::Peer(peer)
     } else {
@@ -137,10 +137,10 @@ pub async fn run(
     };
     if let (RemoteEnd::Peer(peer), Ok(()) | Err(LinkError::Io(_))) = (&end, &result)
         && link.transport == LinkTransport::Tcp
-        && !link.pings.lock().was_silent(clock::now())
+        && !link.pings.lock().was_recently_silent(clock::now())
         && peer.link().is_some_and(|it| it.id == link.id)
     {
-        cluster.context.members.note_closed(&link.incarnation_id, clock::now());
+        cluster.context.members.note_link_closed_by_peer(&link.incarnation_id, clock::now());
     }
     if let (RemoteEnd::Site(wan_link), Err(LinkError::Io(_))) = (&end, &result) {
         drop(writing);

@@ -75,11 +75,11 @@ impl Cluster {
         }
         // Settle the cluster's time first, so that the peer's timestamps are not checked against a wrong clock.
         if !self.context.clock.is_confirmed() {
-            self.decide_time();
+            self.set_time_from_readings();
         }
         let dialled_by = if dialled { &me.name } else { &theirs.name };
         let link = Arc::new(Link {
-            id: self.transport.next_link(),
+            id: self.transport.next_link_number(),
             incarnation_id: theirs.clone(),
             remote,
             origin: origin_id_of(theirs),
@@ -154,12 +154,12 @@ impl Cluster {
         })?;
         confirm_all(done, now);
         tracing::info!(peer = %theirs, dialled = *dialled_by == me.name, protocol, transport = link.transport.name(), "link up");
-        self.handle_met(hello, link, now);
+        self.handle_peer_connected(hello, link, now);
         Ok((peer, self.streams.inbound().stream(theirs)))
     }
 
     /// Records the peer of a new link or WAN link as a present member. Closes the link if its certificate is revoked.
-    pub(crate) fn handle_met(&self, hello: &LinkHello, link: &Link, now: Instant) {
+    pub(crate) fn handle_peer_connected(&self, hello: &LinkHello, link: &Link, now: Instant) {
         let theirs = &hello.incarnation_id;
         let node = self.sets.node();
         if !node.has_left(theirs) {
@@ -169,7 +169,7 @@ impl Cluster {
         }
         drop(node);
         self.transport.speak();
-        self.transport.note_present(now);
+        self.transport.refresh_present_members(now);
         self.context.changes.note();
 
         self.transport.end_if_revoked(link); // The handshake may have begun with a former revocation list.
@@ -206,8 +206,8 @@ impl Cluster {
                 tracing::info!(peer = %link.incarnation_id, "link down");
             }
         });
-        self.paths.handle_carrier_down(link, now);
-        peer.confirm_unreachable(now);
+        self.paths.handle_any_link_down(link, now);
+        peer.confirm_publishes_if_unreachable(now);
     }
 
     pub(crate) fn handle_gossip(

@@ -66,7 +66,7 @@ impl<'a> LinkReader<'a> {
     }
 
     /// Accepts the frames of a peer in this site. `received` is the position in its stream.
-    pub fn expect_peer(&mut self, peer: Arc<Peer>, received: Received) {
+    pub fn accept_frames_from(&mut self, peer: Arc<Peer>, received: Received) {
         let handler =
             FrameHandler::new(self.cluster, peer.clone(), self.link.incarnation_id.clone(), received, false);
         self.direct = Some((peer, handler));
@@ -114,8 +114,8 @@ impl<'a> LinkReader<'a> {
             if let Ok(count) = timeout(DELAYED_ACK_CHECK_EVERY, read.read_buf(sealed)).await {
                 return count;
             }
-            self.answer(|handler| handler.held_answer(clock::now()).unwrap_or_default());
-            self.routed.acknowledge_held(self.cluster, self.link, clock::now());
+            self.answer(|handler| handler.poll_delayed_ack(clock::now()).unwrap_or_default());
+            self.routed.send_delayed_acks(self.cluster, self.link, clock::now());
         }
         read.read_buf(sealed).await
     }
@@ -128,10 +128,10 @@ impl<'a> LinkReader<'a> {
         now: Instant,
     ) -> Result<(), LinkError> {
         if self.link.handle_read(was_partial, now) {
-            self.cluster.transport.review_topology();
+            self.cluster.transport.wake_topology_task();
         }
         self.direct.iter_mut().for_each(|(_, handler)| handler.begin(now));
-        let result = self.handle_each(frames, true, now);
+        let result = self.handle_complete_frames(frames, true, now);
         self.answer(|handler| handler.finish(now));
         result
     }
@@ -147,7 +147,12 @@ impl<'a> LinkReader<'a> {
 
     /// Handles the complete frames at the beginning of `frames`, and removes them. `has_records` allows the frames that
     /// contain other frames; these must not be nested.
-    fn handle_each(&mut self, frames: &mut &[u8], has_records: bool, now: Instant) -> Result<(), LinkError> {
+    fn handle_complete_frames(
+        &mut self,
+        frames: &mut &[u8],
+        has_records: bool,
+        now: Instant,
+    ) -> Result<(), LinkError> {
         while let Some((mut frame, length)) = LinkFrame::parse(frames)? {
             *frames = frames.get(length..).unwrap_or_default();
             match frame.kind {
@@ -194,7 +199,7 @@ impl<'a> LinkReader<'a> {
     ) -> Result<(), LinkError> {
         match (decoded, wan_link) {
             (HopDecoderOutput::Frames(head, mut frames), _) if head.is_direct() => {
-                self.handle_each(&mut frames, false, now)?
+                self.handle_complete_frames(&mut frames, false, now)?
             }
             (HopDecoderOutput::Frames(head, frames), _) => {
                 self.routed.handle(self.cluster, self.link, head, frames, now)
@@ -229,7 +234,7 @@ impl<'a> LinkReader<'a> {
             kind::PONG => cluster.handle_pong(link, link.handle_pong(decode_frame_body(frame)?, now), now),
             kind::WANT_QUIC => {
                 peer.gauge.lock().handle_quic_request(now);
-                cluster.transport.review_topology();
+                cluster.transport.wake_topology_task();
             }
             kind::INTRODUCTIONS => cluster.sets.handle_introductions(decode_frame_body(frame)?),
             _ if frame.skip_if_unknown => {}

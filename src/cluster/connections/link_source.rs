@@ -65,7 +65,7 @@ impl OutgoingFrameSource {
         let mut dropped = 0;
         let passing = self.link.passing.lock().take(passing_bytes, &mut dropped, now);
         self.count_dropped(dropped);
-        self.take_own(own, now);
+        self.take_own_frames(own, now);
         let carried = self.link.carried.take(self.link.id, now);
         self.add_ping(own, !carried.is_empty() || !passing.is_empty(), now);
         LinkWriteBatch { carried, own, passing }
@@ -91,7 +91,7 @@ impl OutgoingFrameSource {
         }
     }
 
-    fn take_own(&mut self, own: &mut Vec<u8>, now: Instant) {
+    fn take_own_frames(&mut self, own: &mut Vec<u8>, now: Instant) {
         own.clear();
         if let RemoteEnd::Peer(peer) = &self.end {
             self.is_superseded |= !peer.take_queue(self.link.id, own, now);
@@ -108,7 +108,7 @@ impl OutgoingFrameSource {
             return;
         }
         let is_due = pings.handle_write(content == WriteReplyExpectation::Questions, is_probe, now);
-        if pings.poll_earlier() {
+        if pings.poll_earlier_timeout() {
             link.wake_watch.notify_one();
         }
         drop(pings);
@@ -134,7 +134,7 @@ impl HopFrameSource for OutgoingFrameSource {
     fn refill(&mut self, now: Instant) -> bool {
         let (mut own, routed) = (Vec::new(), self.link.passing.lock().routed_bytes());
         if !self.is_backed_up() {
-            self.take_own(&mut own, now);
+            self.take_own_frames(&mut own, now);
         }
         let carried = self.link.carried.take(self.link.id, now);
         if let RemoteEnd::Peer(_) = self.end {
@@ -144,7 +144,7 @@ impl HopFrameSource for OutgoingFrameSource {
         !carried.is_empty() || !own.is_empty()
     }
 
-    fn poll_sets(&mut self, is_urgent: bool, now: Instant) -> Option<Message> {
+    fn poll_replicated_set_message(&mut self, is_urgent: bool, now: Instant) -> Option<Message> {
         let RemoteEnd::Site(wan_link) = &self.end else { return None };
         self.sets.poll_line(wan_link, is_urgent, now)
     }

@@ -40,7 +40,7 @@ impl TransportSwitchAttempts {
 
     /// Returns whether this attempt to change the transport may be dropped because a session is moving. Only the first
     /// two may, since a node may always have a moving session.
-    pub fn may_yield(&self) -> bool {
+    pub fn may_yield_to_session_move(&self) -> bool {
         self.count <= 2
     }
 
@@ -77,19 +77,20 @@ pub async fn watch(
             || network.loss > 0.0
                 && network.shortest() > FAST
                 && cluster.transport.hears(&link.incarnation_id, now);
-        let slack = peer.gauge.lock().slack()
+        let slack = peer.gauge.lock().extra_ping_timeout()
             + if is_only_slow {
                 (SLOW_LINK_EXTRA_SILENCE_TIMEOUT.0 * network.delay).min(SLOW_LINK_EXTRA_SILENCE_TIMEOUT.1)
             } else {
                 Duration::ZERO
             };
         // Keep pinging a peer that owes an acknowledgement: publishers wait for it only while it is heard.
-        let is_awaited = peer.first_hop().is_none() && peer.stream().waiting_since().is_some();
+        let is_awaited =
+            peer.destination_and_first_relay().is_none() && peer.stream().waiting_since().is_some();
         let has_progress =
             is_slow(network) && std::mem::replace(&mut acknowledged, acknowledgements()) != acknowledged;
         let state = link.with_pings(|pings| {
             if has_progress {
-                pings.handle_acknowledged(now);
+                pings.handle_transport_ack(now);
             }
             if is_awaited {
                 pings.expect_answer(now);
@@ -104,11 +105,11 @@ pub async fn watch(
         }
         let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
         // Timeouts depend on the queueing delay and the round trip. Review them whenever either has doubled or halved.
-        let queue = network.is_strained().then(|| network.queueing.as_millis().ilog2());
+        let queue = network.is_network_congested().then(|| network.queueing.as_millis().ilog2());
         let round_trip = (network.measured.as_millis() / 100).checked_ilog2();
         let present = (entry, peer.gauge.lock().best_transport(), queue, round_trip, network.is_thin);
         if judged.replace(present) != Some(present) {
-            cluster.transport.review_topology();
+            cluster.transport.wake_topology_task();
         }
         let cannot_dial = || is_peer_behind_nat || cluster.transport.dialer().failures(peer.name()) > 0;
         if present.1 == LinkTransport::Quic
@@ -131,8 +132,8 @@ fn busy_ping_interval(peer: &Peer, link: &Link, network: NetworkConditions) -> O
     if !link.is_quiet() {
         return Some(BUSY_LINK_PING_EVERY);
     }
-    let is_avoided = peer.first_hop().is_some();
-    peer.gauge.lock().needs_samples(is_avoided).then(|| BUSY_LINK_PING_EVERY + 16 * network.pause())
+    let is_avoided = peer.destination_and_first_relay().is_some();
+    peer.gauge.lock().needs_idle_pings(is_avoided).then(|| BUSY_LINK_PING_EVERY + 16 * network.pause())
 }
 
 fn idle_ping_interval(

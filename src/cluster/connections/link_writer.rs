@@ -99,7 +99,7 @@ impl LinkWriter {
                 sealed.clear();
                 sealer.iter_mut().try_for_each(|sealer| sealer.seal(&frames, &mut sealed))?;
                 self.write(&mut write, if sealer.is_some() { &sealed } else { &frames }, content).await?;
-                if let Some(time) = self.gathering_after(frames.len(), &mut steady) {
+                if let Some(time) = self.coalescing_delay_after(frames.len(), &mut steady) {
                     sleep(time).await;
                 }
             }
@@ -122,7 +122,7 @@ impl LinkWriter {
         let content = match &self.streams {
             None if !is_slow => self.pack_frames(out, now)?,
             Some(streams) if !is_slow && (self.is_proven || !streams.has_more()) => {
-                self.end_streams(out, now)?
+                self.switch_to_whole_frames(out, now)?
             }
             _ => self.pack_streams(out, now)?,
         };
@@ -145,7 +145,7 @@ impl LinkWriter {
             return self.pack_streams(out, now);
         }
         self.packer.pack(batch, now);
-        Ok(self.packer.take_content(out))
+        Ok(self.packer.take_byte_counts(out))
     }
 
     fn pack_streams(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
@@ -159,19 +159,20 @@ impl LinkWriter {
         };
         // Pace long frames by pongs only on TCP: QUIC's own window adapts to queueing. Do not pace while the link's
         // queue is full, or both ends could wait for each other's pongs.
-        let is_paced =
-            streams.has_long() && link.transport == LinkTransport::Tcp && !self.source.is_backed_up();
+        let is_paced = streams.has_long_frame_pending()
+            && link.transport == LinkTransport::Tcp
+            && !self.source.is_backed_up();
         streams.holds_long = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
         if streams.holds_long {
             self.held_since.get_or_insert(now);
         } else if is_paced {
             self.source.ping();
         }
-        let part = streams.poll_part(self.part_size, &link.passing, &mut self.source, now)?;
+        let part = streams.poll_next_write(self.part_size, &link.passing, &mut self.source, now)?;
         if is_paced && !streams.holds_long {
             self.flight.handle_written(part.bytes.len(), now);
         }
-        link.has_long_frame.store(streams.has_long(), Ordering::Relaxed);
+        link.has_long_frame.store(streams.has_long_frame_pending(), Ordering::Relaxed);
         self.source.count_dropped(part.dropped);
         match &self.source.end {
             RemoteEnd::Site(wan_link) => {
@@ -184,9 +185,14 @@ impl LinkWriter {
     }
 
     /// Switches from the chunked format back to whole frames. All waiting frames go first, so that none is overtaken.
-    fn end_streams(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
+    fn switch_to_whole_frames(
+        &mut self,
+        out: &mut Vec<u8>,
+        now: Instant,
+    ) -> Result<BytesByPurpose, LinkError> {
         let Some(streams) = &mut self.streams else { return Ok(BytesByPurpose::default()) };
-        let mut part = streams.poll_part(HopWriteSize::WHOLE, &self.source.link.passing, &mut (), now)?;
+        let mut part =
+            streams.poll_next_write(HopWriteSize::WHOLE, &self.source.link.passing, &mut (), now)?;
         self.source.count_dropped(part.dropped);
         append_chunks(out, &part.bytes)?;
         if !streams.has_more() {
@@ -233,7 +239,7 @@ impl LinkWriter {
 
     /// Returns how long to collect frames after a write of `written` bytes. `steady` grows with each small write in a
     /// row.
-    fn gathering_after(&self, written: usize, steady: &mut Duration) -> Option<Duration> {
+    fn coalescing_delay_after(&self, written: usize, steady: &mut Duration) -> Option<Duration> {
         self.streams.as_ref().filter(|streams| !streams.has_more())?;
         let (network, least) = match &self.source.end {
             RemoteEnd::Peer(_) => (self.source.link.pings.lock().network, None),
@@ -244,8 +250,11 @@ impl LinkWriter {
         }
         // No send window slows down messages for another site. So on a congested WAN link, the time for collecting
         // frames starts at its maximum and shrinks gradually.
-        let before =
-            if least.is_some() && network.is_strained() { STEADY_WRITE_COALESCE_MAX } else { *steady };
+        let before = if least.is_some() && network.is_network_congested() {
+            STEADY_WRITE_COALESCE_MAX
+        } else {
+            *steady
+        };
         let time = before.min(10 * network.shortest());
         if !network.is_thin {
             *steady -= *steady / 256;
@@ -276,7 +285,7 @@ fn has_long_frame(mut frames: &[u8]) -> bool {
 
 /// Writes and flushes the bytes. A peer that does not read for too long counts as silent.
 async fn write_with_timeout(write: &mut WriteHalf, link: &Link, bytes: &[u8]) -> Result<(), LinkError> {
-    let (mut rest, patience) = (bytes, link.pings.lock().write_patience());
+    let (mut rest, patience) = (bytes, link.pings.lock().blocked_write_timeout());
     while !rest.is_empty() {
         let count = timeout(patience, write.write(rest)).await.map_err(|_| LinkError::Silent)??;
         if count == 0 {

@@ -50,7 +50,8 @@ impl ApplicationLinks for MembershipLinks {
     }
 
     fn summary(&self) -> u32 {
-        if let Some(summary) = self.cluster.upgrade().and_then(|cluster| cluster.sets.try_summary()) {
+        if let Some(summary) = self.cluster.upgrade().and_then(|cluster| cluster.sets.try_hash_of_all_sets())
+        {
             self.summary.store(summary, Ordering::Relaxed);
         }
         self.summary.load(Ordering::Relaxed)
@@ -60,7 +61,7 @@ impl ApplicationLinks for MembershipLinks {
         let Some(cluster) = self.cluster.upgrade() else { return };
         match (news, self.link(of)) {
             (LinkNews::Reached, link) if link.as_ref().is_none_or(|link| link.is_silent()) => {
-                cluster.transport.review_topology()
+                cluster.transport.wake_topology_task()
             }
             (LinkNews::Doubt, Some(link)) => link.test(clock::now()),
             (LinkNews::Dead, Some(link)) => link.give_up(clock::now()),

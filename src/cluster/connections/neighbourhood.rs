@@ -104,7 +104,7 @@ impl LocalNetworkView {
 
     fn announce(&self, machine: &[IpAddr], now: Instant) {
         let transport = &self.cluster.transport;
-        if transport.locator.handle_machine(machine, now) {
+        if transport.locator.handle_local_addresses(machine, now) {
             tracing::info!(addresses = ?machine, "the node announces its addresses");
             transport.locator.published_keys().for_each(|(key, value)| transport.announce(&key, value));
         }
@@ -129,7 +129,7 @@ impl LocalNetworkView {
         }
         let Some(((mdns, _), beacon)) = self.mdns.as_mut().zip(beacon) else { return Ok(()) };
         let found = beacon.members(mdns.found());
-        if transport.locator.book().handle_found(found, now) {
+        if transport.locator.book().handle_mdns_results(found, now) {
             context.changes.note();
         }
         let missing = context
@@ -137,8 +137,11 @@ impl LocalNetworkView {
             .all()
             .into_iter()
             .filter(|it| !it.is_far() && !it.is_reachable() && it.name() != me);
-        if self.search.poll_restart(missing.map(|it| it.name().clone()).collect_set(), mdns.is_asking(), now)
-        {
+        if self.search.poll_restart(
+            missing.map(|it| it.name().clone()).collect_set(),
+            mdns.is_browsing(),
+            now,
+        ) {
             mdns.ask(MDNS_NODE_SERVICE_TYPE)?;
         }
         Ok(())

@@ -81,8 +81,9 @@ impl Cluster {
         let keys = &observation.keys;
         let has_settled = keys.contains_key(PROCESS_IDENTITY_KEY)
             && keys.get(RECOVERY_STATUS_KEY).is_none_or(String::is_empty);
-        let settled =
-            has_settled.then(|| observation.replica.clone()).filter(|it| self.replicas.admit_settled(it));
+        let settled = has_settled
+            .then(|| observation.replica.clone())
+            .filter(|it| self.replicas.note_peer_recovered(it));
         if let Some((start, found)) =
             settled.as_ref().zip(keys.get(LAST_FOUND_INCARNATION_KEY).and_then(|it| it.parse().ok()))
         {
@@ -109,6 +110,9 @@ impl Cluster {
 
     /// Returns the gossip keys about streams and replicas that this node announces when the membership protocol starts.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
-        [self.streams.published_key()].into_iter().chain(self.replicas.published_keys()).collect()
+        [self.streams.inherited_origins_gossip_entry()]
+            .into_iter()
+            .chain(self.replicas.published_keys())
+            .collect()
     }
 }

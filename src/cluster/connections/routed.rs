@@ -35,7 +35,7 @@ impl RoutedFrameHandlers {
         now: Instant,
     ) {
         if head.to.name != *cluster.context.name_of_node() {
-            return cluster.context.pass_routed(link, head, frames, now);
+            return cluster.context.relay_routed_frames(link, head, frames, now);
         }
         if origin_id_of(&head.to) != cluster.streams.number() {
             return cluster.context.counters.relay_unroutable.inc();
@@ -90,9 +90,9 @@ impl RoutedFrameHandlers {
     }
 
     /// Sends the acknowledgements that were held back for long enough.
-    pub fn acknowledge_held(&mut self, cluster: &Cluster, link: &Link, now: Instant) {
+    pub fn send_delayed_acks(&mut self, cluster: &Cluster, link: &Link, now: Instant) {
         for (origin, frame_handler) in &mut self.frame_handlers {
-            if let Some(answer) = frame_handler.held_answer(now) {
+            if let Some(answer) = frame_handler.poll_delayed_ack(now) {
                 link.pass(&RoutedHead::new(cluster.context.me(), origin.clone()), &answer, now);
             }
         }
@@ -110,7 +110,11 @@ impl RoutedFrameHandlers {
                 return None;
             }
         };
-        if self.frame_handlers.get(origin).is_none_or(|frame_handler| !frame_handler.counts_in(&received)) {
+        if self
+            .frame_handlers
+            .get(origin)
+            .is_none_or(|frame_handler| !frame_handler.tracks_position_in(&received))
+        {
             // The streams of earlier incarnations are over.
             self.frame_handlers.retain(|other, _| other.name != origin.name);
             // Check the membership: a stream position outlives its origin, because other nodes may deliver the rest.

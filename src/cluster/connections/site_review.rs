@@ -70,7 +70,7 @@ impl Cluster {
         }
         let review = &mut *self.site_review.lock();
         let (changed, is_changed) =
-            self.sets.with_replication(now, |it| self.read_and_write(review, it, now));
+            self.sets.with_replication(now, |it| self.sync_site_entries(review, it, now));
         if is_changed {
             let far = topology::remote_site_members(
                 &review.directory,
@@ -83,7 +83,12 @@ impl Cluster {
                 if changed.contains(incarnation_id)
                     || former.get(incarnation_id).is_none_or(|it| it.seen != member.seen)
                 {
-                    self.observe_far(incarnation_id, member, review.directory.get(incarnation_id), now);
+                    self.observe_remote_site_member(
+                        incarnation_id,
+                        member,
+                        review.directory.get(incarnation_id),
+                        now,
+                    );
                 }
             }
         }
@@ -94,9 +99,9 @@ impl Cluster {
             .iter()
             .filter(|wan_link| is_over(wan_link.id))
             .for_each(|wan_link| wan_link.link.closed.notify_one());
-        self.review_far_ways(review, now);
+        self.update_remote_site_first_hops(review, now);
         self.dial_sites(review, now);
-        self.note_statuses(review, is_changed, now);
+        self.update_site_statuses(review, is_changed, now);
         if is_changed {
             self.context.changes.note();
         }
@@ -104,7 +109,7 @@ impl Cluster {
 
     /// Reads the changed entries in the set of sites, and writes this node's own. Returns the incarnations whose
     /// entries were read, and whether the topology has changed.
-    fn read_and_write(
+    fn sync_site_entries(
         &self,
         review: &mut LastSeenSiteTopology,
         replication: &mut SetReplication,
@@ -211,7 +216,7 @@ impl Cluster {
             let starts = node.replicas().chain(far.keys()).chain([&me]).collect_set();
             let newest: BTreeMap<NodeName, IncarnationId> =
                 starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect_map();
-            replication.set_silent(
+            replication.set_unreachable_site_members(
                 far.iter().filter(|(_, it)| it.seen.is_none()).map(|(it, _)| it.clone()).collect(),
             );
             (unmet, newest)
@@ -244,7 +249,7 @@ impl Cluster {
     }
 
     /// Turns the state of a member of another site into a membership event, as gossip does for members of this site.
-    fn observe_far(
+    fn observe_remote_site_member(
         &self,
         incarnation_id: &IncarnationId,
         member: &RemoteSiteMember,
@@ -288,7 +293,7 @@ impl Cluster {
     }
 
     /// Gives each peer in another site its first hop.
-    fn review_far_ways(&self, review: &mut LastSeenSiteTopology, now: Instant) {
+    fn update_remote_site_first_hops(&self, review: &mut LastSeenSiteTopology, now: Instant) {
         let (context, me, mut ways) = (&self.context, self.context.me(), BTreeMap::new());
         let states: Vec<_> = {
             let node = self.sets.node();
@@ -324,8 +329,8 @@ impl Cluster {
             .for_each(|name| drop(context.peers.find_or_insert(name)));
         for peer in context.peers.all().into_iter().filter(|peer| peer.is_far()) {
             match ways.remove(peer.name()) {
-                Some((way, delay, is_alive)) => peer.review_route(Some(way), delay, is_alive, now),
-                None => peer.review_route(None, peer.delay(), false, now),
+                Some((way, delay, is_alive)) => peer.update_relay_path(Some(way), delay, is_alive, now),
+                None => peer.update_relay_path(None, peer.delay(), false, now),
             };
         }
     }
@@ -352,7 +357,7 @@ impl Cluster {
         }
         let ordered = |(site, nodes): (SiteName, BTreeMap<NodeName, (bool, String)>)| {
             let mut nodes: Vec<_> = nodes.into_iter().collect();
-            nodes.thin_sort_by_key(|(name, (is_doubtful, _))| {
+            nodes.small_code_sort_by_key(|(name, (is_doubtful, _))| {
                 (*is_doubtful, wan_link_candidate_rank(self.context.site().name(), name))
             });
             (site, nodes.into_iter().map(|(_, (_, address))| address).collect())
@@ -363,7 +368,7 @@ impl Cluster {
     fn dial_sites(self: &Arc<Self>, review: &mut LastSeenSiteTopology, now: Instant) {
         let LastSeenSiteTopology { directory, near, far, addresses, dialers, began, .. } = review;
         if now < *began.get_or_insert(now) + OWN_SITE_WAIT_BEFORE_WAN_DIAL
-            && self.transport.expects_own_site()
+            && self.transport.may_have_site_peers()
             || self.replicas.is_stopping()
         {
             return;
@@ -395,7 +400,7 @@ impl Cluster {
                         .dialers
                         .get_mut(&site)
                         .into_iter()
-                        .for_each(|it| it.handle_ended(clock::now()));
+                        .for_each(|it| it.handle_attempt_ended(clock::now()));
                     cluster.context.changes.note();
                 });
             }

@@ -25,7 +25,7 @@ pub(super) struct BacklogRates {
 impl Cluster {
     /// Returns the nodes that reach others of their own site only through another site, by site. No message passes
     /// between such nodes.
-    pub fn nodes_kept_apart(&self) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
+    pub fn nodes_partitioned_within_site(&self) -> BTreeMap<SiteName, BTreeSet<NodeName>> {
         let review = self.site_review.lock();
         let far = review
             .far
@@ -36,7 +36,12 @@ impl Cluster {
     }
 
     /// Updates the status of each other site for operators, if the topology has changed or a measurement is due.
-    pub(super) fn note_statuses(&self, review: &mut LastSeenSiteTopology, is_changed: bool, now: Instant) {
+    pub(super) fn update_site_statuses(
+        &self,
+        review: &mut LastSeenSiteTopology,
+        is_changed: bool,
+        now: Instant,
+    ) {
         let since =
             review.drains.measured.map_or(SITE_BACKLOG_MEASURE_EVERY, |at| now.saturating_duration_since(at));
         let is_due = review
@@ -48,7 +53,7 @@ impl Cluster {
         }
         let (context, former) = (&self.context, self.context.sites.statuses());
         let mut sites: BTreeMap<SiteName, SiteStatus> = BTreeMap::new();
-        for (name, site) in context.peers.far_nodes() {
+        for (name, site) in context.peers.nodes_of_other_sites() {
             let is_member =
                 review.far.keys().any(|it| it.name == name) || context.peers.find(&name).is_some();
             if is_member {

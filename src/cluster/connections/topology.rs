@@ -27,7 +27,7 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
         let now = clock::now();
         let next_publication = paths.review(now);
         transport.serve_if_synced(&sets.node(), now);
-        transport.note_present(now);
+        transport.refresh_present_members(now);
         let has_former_release = context.peers.links().any(|link| !link.is_quiet());
         if has_former_release {
             sets.introduce(&mut introduced, now);

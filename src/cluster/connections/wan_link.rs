@@ -49,7 +49,11 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
             next_ping = now + WAN_LINK_PING_EVERY;
             // The accepting end pings only while messages stall, to tell a blocked WAN link from a slow node.
             if dialled
-                || link.carried.peers().iter().any(|it| it.stall(WAN_LINK_PING_EVERY / 2, now).is_some())
+                || link
+                    .carried
+                    .peers()
+                    .iter()
+                    .any(|it| it.forward_stall_reason(WAN_LINK_PING_EVERY / 2, now).is_some())
             {
                 wan_link.ping();
             }
@@ -64,9 +68,12 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
             wan_link.ping();
         }
         match changes.poll(link, best_transport(wan_link, packets, now), now) {
-            Some(to) if dialled => {
-                drop(spawn(change_transport(cluster.clone(), wan_link, to, changes.may_yield())))
-            }
+            Some(to) if dialled => drop(spawn(change_transport(
+                cluster.clone(),
+                wan_link,
+                to,
+                changes.may_yield_to_session_move(),
+            ))),
             Some(LinkTransport::Quic) => wan_link.send_control(WanControl::WantQuic),
             _ => {}
         }
@@ -158,7 +165,7 @@ impl Cluster {
         wan_link.gauge.lock().round_trips = Default::default();
         wan_link.note_round_trip(link.handshake, now);
         wan_link.counters.opened.fetch_add(1, Ordering::Relaxed);
-        self.handle_met(hello, link, now);
+        self.handle_peer_connected(hello, link, now);
         Ok(wan_link)
     }
 
@@ -170,7 +177,7 @@ impl Cluster {
                 tracing::info!(site = %wan_link.site, peer = %wan_link.link.incarnation_id, "WAN link is down");
             }
         });
-        self.paths.handle_carrier_down(&wan_link.link, now);
+        self.paths.handle_any_link_down(&wan_link.link, now);
     }
 
     pub(super) fn handle_control(

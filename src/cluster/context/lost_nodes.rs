@@ -10,7 +10,7 @@ use crate::custody::{DiskStateCompleteness, IncarnationEvidence};
 impl ClusterContext {
     /// Reports a possible loss if `evidence` and `disk` show that an ended incarnation may have lost data. Each backlog
     /// in the incarnation's inventory counts with its size, and everything else counts as one message.
-    pub(in crate::cluster) fn report_end(
+    pub(in crate::cluster) fn report_incarnation_data_loss(
         &self,
         start: &IncarnationId,
         evidence: &IncarnationEvidence,
@@ -19,11 +19,13 @@ impl ClusterContext {
         let (Some(reason), blocks) = (evidence.possible_loss(disk), self.blocks()) else { return };
         tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
         let exit = BacklogRemovalReason::PossibleLoss(reason);
-        blocks.note_exit(exit, BacklogReceiver::Node(start.name.as_str()), || CountedPublishIds::unnamed(1));
+        blocks.note_messages_removed(exit, BacklogReceiver::Node(start.name.as_str()), || {
+            CountedPublishIds::unnamed(1)
+        });
         blocks.losses.note_lost_node(reason == LossReason::Session);
         if reason == LossReason::Session {
             for (name, messages) in &evidence.inventory {
-                blocks.note_exit(exit, BacklogReceiver::Announced(name), || {
+                blocks.note_messages_removed(exit, BacklogReceiver::Announced(name), || {
                     CountedPublishIds::unnamed(*messages)
                 });
             }
@@ -32,7 +34,7 @@ impl ClusterContext {
 
     /// Returns the newest replicated session of a client, among the replicas here whose node does not answer. A replica
     /// is skipped if a keeper that has passed it on to this node still answers.
-    pub(in crate::cluster) fn replica_of_lost(&self, client: &str) -> Option<ReplicatedSession> {
+    pub(in crate::cluster) fn session_replica_of_down_node(&self, client: &str) -> Option<ReplicatedSession> {
         let is_lost = |node: &IncarnationId| !self.answers(node) && *node != self.config.incarnation_id;
         let replicas = self
             .host
@@ -51,7 +53,7 @@ impl ClusterContext {
 
     /// Restores a client's session from a replica, under `claim`. Returns whether this node has the session now. An
     /// unreadable session is reported as lost.
-    pub(crate) fn continue_session(
+    pub(crate) fn restore_session_from_replica(
         &self,
         replicated: &ReplicatedSession,
         claim: Stamp,
@@ -59,7 +61,7 @@ impl ClusterContext {
     ) -> bool {
         self.host.revive(replicated, claim, client).unwrap_or_else(|_| {
             tracing::warn!(client, "the session is lost, because its replica cannot be used; report it");
-            self.blocks().note_exit(
+            self.blocks().note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Client(client),
                 || CountedPublishIds::unnamed(1),

@@ -106,8 +106,8 @@ impl ClusterContext {
             queueing_ms: AtomicU64::new(0),
             answers: Arc::default(),
             members: MemberTable::default(),
-            peers: Peers::new(&config, host.activity()),
-            activity: host.activity(),
+            peers: Peers::new(&config, host.activity_signal()),
+            activity: host.activity_signal(),
             custody_news: AsyncCondvar::default(),
             changes: ChangeSignal::default(),
             sites: SiteRoutes::default(),
@@ -131,7 +131,7 @@ impl ClusterContext {
     }
 
     /// Returns the time after which the routes of a silent member end, unless their sessions outlive their connections.
-    pub fn forget_after(&self) -> std::time::Duration {
+    pub fn silent_member_route_expiry(&self) -> std::time::Duration {
         self.config.gossip.forget_after
     }
 
@@ -203,21 +203,21 @@ impl ClusterContext {
 
     /// Makes room for the answer to another node's question, until the returned value is dropped. Returns `None` if too
     /// many questions are being answered. The other node then asks again, or continues without an answer.
-    pub(super) fn enter_answer(&self) -> Option<Arc<()>> {
+    pub(super) fn try_peer_request_permit(&self) -> Option<Arc<()>> {
         Some(self.answers.clone())
             .filter(|answers| Arc::strong_count(answers) <= CONCURRENT_PEER_REQUESTS_MAX)
     }
 
     /// Returns the longest time for which a connect waits for a silent node. A move takes several round trips.
-    pub(crate) fn move_timeout(&self) -> Duration {
+    pub(crate) fn session_move_timeout(&self) -> Duration {
         self.config.takeover_timeout + 8 * self.round_trip()
     }
 
     /// Returns the timeout for moving a session from or to the node `other`. It is longer if `other` is in another
     /// site: a busy WAN link is slow, and detects its own failure.
-    pub(super) fn move_timeout_with(&self, other: Option<&IncarnationId>) -> Duration {
+    pub(super) fn session_move_timeout_with(&self, other: Option<&IncarnationId>) -> Duration {
         let is_far = other.is_some_and(|other| self.is_far(&other.name));
-        self.move_timeout() + if is_far { SESSION_MOVE_EXTRA_TIMEOUT } else { Duration::ZERO }
+        self.session_move_timeout() + if is_far { SESSION_MOVE_EXTRA_TIMEOUT } else { Duration::ZERO }
     }
 
     /// Returns the phase of the node's life.
@@ -236,9 +236,9 @@ impl ClusterContext {
 
     /// Records that the node reads from its clients again after a suspension of `length`. `is_informed` says whether
     /// the peers' session claims have arrived since.
-    pub(super) fn note_standstill(&self, length: Duration, is_informed: bool) {
+    pub(super) fn note_process_suspension(&self, length: Duration, is_informed: bool) {
         if let Some(standstill) =
-            ProcessSuspension::new(length, self.move_timeout(), clock::cluster_ms(), clock::now())
+            ProcessSuspension::new(length, self.session_move_timeout(), clock::cluster_ms(), clock::now())
         {
             *self.standstill.lock() = Some((standstill, is_informed));
         }
@@ -246,7 +246,7 @@ impl ClusterContext {
 
     /// Returns the last suspension of this process, if a CONNECT that is read now may have waited in its socket since
     /// then.
-    pub(super) fn recent_standstill(&self) -> Option<ProcessSuspension> {
+    pub(super) fn recent_process_suspension(&self) -> Option<ProcessSuspension> {
         self.standstill.lock().map(|(it, _)| it).filter(|it| it.is_recent(clock::now()))
     }
 
@@ -260,8 +260,8 @@ impl ClusterContext {
     }
 
     /// Sets the time after which the node assumes that it was suspended, and stops reading from clients. See
-    /// [`Pulse::trusted_until`](crate::custody::SuspensionDetector::trusted_until).
-    pub(super) fn trust_input_until(&self, until: Option<Instant>) {
+    /// [`Pulse::may_read_clients_until`](crate::custody::SuspensionDetector::may_read_clients_until).
+    pub(super) fn set_suspension_deadline(&self, until: Option<Instant>) {
         self.trusted_ms.store(
             until.map_or(u64::MAX, |until| (until - self.created).as_millis() as u64),
             Ordering::Release,
@@ -281,7 +281,7 @@ impl ClusterContext {
     }
 
     /// Publishes the node's lifecycle phase to all tasks, and signals a change of the topology if the phase is new.
-    pub(super) fn show_phase(&self, phase: NodePhase) {
+    pub(super) fn set_lifecycle_phase(&self, phase: NodePhase) {
         if self.phase.swap(phase as u8, Ordering::AcqRel) != phase as u8 {
             self.changes.note();
         }
@@ -297,7 +297,7 @@ impl ClusterContext {
     /// Returns the [awaited](LongWork::awaited) work that is left on this node and each reachable one, in thousands of
     /// sessions, by node and kind of work. A [`Patience`](crate::custody::ProgressDeadline) keeps waiting while that work
     /// progresses.
-    pub fn work_left(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
+    pub fn session_work_left_by_node(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
         let others =
             self.reachable().into_iter().map(|it| (self.members.published_by(&it).work_left, it.name));
         let all = others.chain([(self.work.awaited(), self.name_of_node().clone())]);

@@ -26,7 +26,7 @@ impl ClusterContext {
     }
 
     /// Returns whether a member of this site can be reached, and gossip has not brought its announcements yet.
-    pub(crate) fn lacks_announcements(&self) -> bool {
+    pub(crate) fn lacks_member_announcements(&self) -> bool {
         self.reachable()
             .iter()
             .any(|it| !self.is_far(&it.name) && self.members.published_by(it).has_sessions.is_none())
@@ -46,7 +46,7 @@ impl ClusterContext {
     }
 
     /// Returns whether a peer is known to have a protocol in common with this node.
-    pub(crate) fn is_understood(&self, incarnation_id: &IncarnationId) -> bool {
+    pub(crate) fn is_protocol_compatible(&self, incarnation_id: &IncarnationId) -> bool {
         // A peer gossips its protocol version in datagrams, which may not arrive. A working path within the site proves
         // a common version, too.
         self.protocol_of(incarnation_id).is_some()

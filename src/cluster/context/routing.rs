@@ -18,7 +18,7 @@ use crate::cluster::wire::relay::RoutedHead;
 
 impl ClusterContext {
     /// Passes on frames for another node, which have come on the link `from`.
-    pub(crate) fn pass_routed(&self, from: &Link, head: &RoutedHead, frames: &[u8], now: Instant) {
+    pub(crate) fn relay_routed_frames(&self, from: &Link, head: &RoutedHead, frames: &[u8], now: Instant) {
         let next = match self.sites.route_to(&head.to) {
             Some(route) if route.holder.name == *self.name_of_node() => {
                 self.sites.wan_link_to(&route.far_end).map(|wan_link| wan_link.link.clone())

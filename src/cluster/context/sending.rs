@@ -48,7 +48,7 @@ impl ClusterContext {
     /// the peer confirms it.
     pub(in crate::cluster) fn send_letter(&self, to: &IncarnationId, append: impl FnOnce(&mut Vec<u8>)) {
         let Some(peer) = self.peers.find(&to.name) else { return };
-        if peer.is_far() || !self.is_understood(to) {
+        if peer.is_far() || !self.is_protocol_compatible(to) {
             return peer.send(to, append);
         }
         let mut frame = Vec::new();
@@ -58,7 +58,7 @@ impl ClusterContext {
 
     /// Sends a message about replicas without retries, if a link or path leads to `to`. The caller repeats lost
     /// messages.
-    pub(in crate::cluster) fn send_once(&self, to: &IncarnationId, message: &impl Serialize) {
+    pub(in crate::cluster) fn send_replica_message_once(&self, to: &IncarnationId, message: &impl Serialize) {
         if let Some(peer) = self.peers.find(&to.name) {
             peer.send(to, |out| append_small_frame(out, kind::HANDOVER, message));
         }
@@ -92,8 +92,8 @@ impl ClusterContext {
     /// Sends a message of the custody protocol (replicas and takeovers) once, if `to` has a path and a compatible
     /// version.
     pub(in crate::cluster) fn tell(&self, to: &IncarnationId, message: &CustodyMessage) {
-        if self.is_understood(to) {
-            self.send_once(to, &(CUSTODY_MESSAGE_TAG, message));
+        if self.is_protocol_compatible(to) {
+            self.send_replica_message_once(to, &(CUSTODY_MESSAGE_TAG, message));
         }
     }
 

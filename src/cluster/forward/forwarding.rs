@@ -35,13 +35,14 @@ impl ForwardStreams {
     ) -> bool {
         let mut safe = Vec::new();
         let mut waits_for_storage = false;
-        let is_own =
-            |(peer, _): &(Arc<Peer>, _)| !peer.is_reached() && peer.name() == self.context.name_of_node();
+        let is_own = |(peer, _): &(Arc<Peer>, _)| {
+            !peer.was_just_reachable() && peer.name() == self.context.name_of_node()
+        };
         let awaited = destinations.len();
         let newcomers =
             destinations.iter().any(is_own).then(|| self.context.peers.newcomers.add_to(&mut destinations));
         for (at, (peer, shares)) in destinations.into_iter().enumerate() {
-            waits_for_storage |= !peer.is_reached() || !peer.is_awaited();
+            waits_for_storage |= !peer.was_just_reachable() || !peer.is_awaited();
             peer.forward(
                 publication,
                 message.clone(),
@@ -54,13 +55,13 @@ impl ForwardStreams {
         drop(newcomers);
         confirm_all(safe, now);
         if self.context.peers.budget().is_over() {
-            self.relieve_buffers(now);
+            self.drop_oldest_over_budget(now);
         }
-        waits_for_storage && self.context.peers.budget().waits_for_storage()
+        waits_for_storage && self.context.peers.budget().publishers_wait_for_storage()
     }
 
     /// Sends a message that has waited on this node to a peer, only for one of its groups.
-    pub fn forward_share(
+    pub fn forward_to_shared_group(
         &self,
         peer: Arc<Peer>,
         share: OwnedGroupDelivery,
@@ -82,7 +83,7 @@ impl ForwardStreams {
     /// Returns whether another node may have asked for publishes to be refused, because it has no room for backlogs.
     #[inline]
     pub fn may_have_full_peer(&self) -> bool {
-        self.context.members.may_be_full()
+        self.context.members.may_have_full_member()
     }
 
     /// Returns whether one of the matched nodes has asked for publishes to be refused, because it has no room for
@@ -100,7 +101,7 @@ impl ForwardStreams {
     }
 
     /// Returns the number of bytes in all forward buffers. It is exact to 128 KiB for each buffer.
-    pub fn forward_bytes(&self) -> usize {
+    pub fn buffered_forward_bytes(&self) -> usize {
         self.context.peers.budget().used()
     }
 
@@ -108,10 +109,10 @@ impl ForwardStreams {
     /// that cannot be reached are chosen, because publishers to live nodes wait. If the buffers hold twice as much as
     /// they may, all are chosen. If publishes are refused instead (`forward_overflow`), nothing is dropped before that.
     #[cold]
-    pub(crate) fn relieve_buffers(&self, now: Instant) {
+    pub(crate) fn drop_oldest_over_budget(&self, now: Instant) {
         let budget = self.context.peers.budget();
         while budget.is_over() {
-            let all = budget.is_far_over();
+            let all = budget.is_over_twice_the_limit();
             if self.may_refuse() && !all {
                 return;
             }
@@ -123,7 +124,7 @@ impl ForwardStreams {
             let mut done = Vec::new();
             let mut stream = peer.stream();
             let dropped = stream.give_up(FORWARD_DROP_BATCH_BYTES_MAX.min(bytes), &mut done);
-            stream.note_loss(LossReason::Limit, peer.name().as_str());
+            stream.report_dropped_as_lost(LossReason::Limit, peer.name().as_str());
             drop(stream);
             peer.counters.dropped_total_overflow.inc_by(dropped);
             confirm_all(done, now);
@@ -208,7 +209,7 @@ impl ForwardStreams {
                 its_messages = backlog.messages,
                 its_bytes = backlog.bytes,
                 its_oldest_seconds = backlog.oldest.as_secs(),
-                all_bytes = self.forward_bytes(),
+                all_bytes = self.buffered_forward_bytes(),
                 "acknowledged messages for nodes that cannot be reached were dropped: bring the nodes back, or raise the limit that was \
                  reached: backlog_disk, backlog_memory, forward_buffer_* or forward_total_bytes"
             );

@@ -39,7 +39,7 @@ impl ForwardStreams {
     }
 
     /// Like [`ForwardStreams::inherit`], for a run: a range of messages whose bodies are not in memory.
-    pub fn inherit_run(&self, name: &ForwardStreamId, run: MessageRun, is_stored: bool) {
+    pub fn inherit_paged_out_range(&self, name: &ForwardStreamId, run: MessageRun, is_stored: bool) {
         self.inherited.lock().streams.entry(name.clone()).or_default().insert_run(run, is_stored);
         self.context.activity.note();
     }
@@ -93,7 +93,7 @@ impl ForwardStreams {
         for (_, stream) in self.inherited.lock().streams.iter().filter(|(name, _)| name.to == *to) {
             kept.add(&stream.log.publishes(0..=u64::MAX));
         }
-        self.context.blocks().note_exit(
+        self.context.blocks().note_messages_removed(
             BacklogRemovalReason::PossibleLoss(LossReason::Session),
             BacklogReceiver::Node(to.as_str()),
             || kept,
@@ -112,7 +112,7 @@ impl ForwardStreams {
     }
 
     /// Returns the gossip key and value that list the origins in whose place this node delivers forwarded messages.
-    pub(crate) fn published_key(&self) -> (String, String) {
+    pub(crate) fn inherited_origins_gossip_entry(&self) -> (String, String) {
         (HEIR_OF_ORIGINS_KEY.to_owned(), write_origins(self.inherited_origins().iter()))
     }
 
@@ -152,7 +152,7 @@ impl ForwardStreams {
     /// Returns the last position that this node will send of an origin's stream to the node `to`.
     pub(crate) fn last_position(&self, origin: u64, to: &NodeName) -> u64 {
         if origin == self.number() {
-            return self.context.peers.find(to).map_or(0, |peer| peer.stream().last_to_send());
+            return self.context.peers.find(to).map_or(0, |peer| peer.stream().newest_kept_position());
         }
         let inherited = self.inherited.lock();
         let streams = inherited
@@ -164,7 +164,7 @@ impl ForwardStreams {
 
     /// Marks the inherited streams whose destination has left, even if a new member has its name now. Only sessions
     /// that have moved from there can need them. Returns the origins of these streams, by destination.
-    pub(crate) fn leftovers(
+    pub(crate) fn mark_streams_to_departed_nodes(
         &self,
         has_left: impl Fn(&NodeName) -> bool,
     ) -> BTreeMap<NodeName, BTreeSet<u64>> {
@@ -193,7 +193,7 @@ impl ForwardStreams {
     }
 
     /// Drops the streams of these origins to a node that has left, because no session needs them.
-    pub(crate) fn drop_leftovers(&self, to: &NodeName, origins: &BTreeSet<u64>) {
+    pub(crate) fn drop_streams_to_departed_node(&self, to: &NodeName, origins: &BTreeSet<u64>) {
         let mut inherited = self.inherited.lock();
         let streams = inherited
             .streams
@@ -211,7 +211,7 @@ impl ForwardStreams {
 
     /// Lets this node's streams wait while their destinations lack forwards of its earlier incarnations, which come
     /// first.
-    pub(crate) fn keep_order(&self, me: &IncarnationId, now: Instant) {
+    pub(crate) fn pause_behind_inherited_streams(&self, me: &IncarnationId, now: Instant) {
         let mut inherited = self.inherited.lock();
         let earlier =
             inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
@@ -227,7 +227,7 @@ impl ForwardStreams {
 
     /// Handles an acknowledgement for an inherited stream: the destination has the forwards up to `accepted`, and those
     /// up to `released` may be deleted.
-    pub(crate) fn handle_heir_ack(
+    pub(crate) fn handle_inherited_stream_ack(
         &self,
         name: &ForwardStreamId,
         from: &IncarnationId,
@@ -251,7 +251,7 @@ impl ForwardStreams {
 
     /// Moves the messages of long inherited streams into blocks, and removes the streams that are empty in memory and
     /// on disk.
-    pub(crate) fn tidy_inherited(&self) {
+    pub(crate) fn page_out_and_prune_inherited(&self) {
         let is_saved = self.saved_forwards.is_on();
         self.inherited.lock().streams.retain(|_, stream| {
             stream.page(self.context.blocks());
@@ -299,7 +299,7 @@ impl ForwardStreams {
     }
 
     /// Drops the forwards of a stream whose destination cannot be reached, if they are too old.
-    pub(crate) fn age_inherited(&self, name: &ForwardStreamId, started: Instant, now: Instant) {
+    pub(crate) fn expire_inherited_forwards(&self, name: &ForwardStreamId, started: Instant, now: Instant) {
         // Nothing is dropped until this process has run for the whole age limit. Stored forwards are dated by the wall
         // clock, which may have been wrong at the start.
         if now < started + self.context.config.forward.age {
@@ -311,7 +311,7 @@ impl ForwardStreams {
         let lost = last.map(|last| stream.give_up(last)).unwrap_or_default();
         drop(inherited);
         self.context.peers.find(&name.to).inspect(|peer| peer.counters.dropped_age.inc_by(lost.count()));
-        self.context.blocks().note_exit(
+        self.context.blocks().note_messages_removed(
             BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
             BacklogReceiver::Node(name.to.as_str()),
             || lost,

@@ -73,7 +73,7 @@ impl InheritedForwardStream {
         }
         self.log
             .backlog
-            .insert_loose(forward.map(|forward| Forward::new(sequence, forward)).into_iter().collect());
+            .insert_in_memory(forward.map(|forward| Forward::new(sequence, forward)).into_iter().collect());
     }
 
     /// Like [`InheritedForwardStream::insert`], for a run: a range of messages whose bodies are not in memory.
@@ -170,14 +170,14 @@ impl InheritedForwardStream {
     }
 
     /// Returns the number and the bytes of the forwards that the destination has not accepted.
-    fn waiting(&self) -> (usize, usize) {
+    fn unaccepted_count_and_bytes(&self) -> (usize, usize) {
         let accepted = self.log.size_before(self.next(None));
         (self.log.len() - accepted.0, self.log.bytes() - accepted.1)
     }
 
     /// Adds the number, bytes and age of the forwards that the destination has not accepted to `backlog`.
     pub fn count(&self, backlog: &mut BacklogSize, now: Instant) {
-        let (messages, bytes) = self.waiting();
+        let (messages, bytes) = self.unaccepted_count_and_bytes();
         backlog.messages += messages;
         backlog.bytes += bytes;
         backlog.oldest = backlog.oldest.max(self.log.age_from(self.next(None), now));
@@ -186,7 +186,7 @@ impl InheritedForwardStream {
     /// Moves forwards into blocks if too many are in memory. Call this periodically.
     pub fn page(&mut self, blocks: &Arc<BlockStore>) {
         let budget = blocks.budget();
-        if self.log.has_run_to_seal(budget.window_bytes(), budget.run_bytes()) {
+        if self.log.has_run_to_seal(budget.window_bytes(), budget.bytes_per_message_run()) {
             self.log.seal((self.next(None), budget.window_bytes()), blocks);
         }
         self.log.backlog.charge(blocks);

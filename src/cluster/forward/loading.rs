@@ -19,7 +19,7 @@ use crate::machine::spawn;
 async fn load_paged_out_forwards(blocks: Arc<BlockStore>, peer: Arc<Peer>, run: MessageRun) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(InstantWallConverter::read());
     if peer.handle_loaded(&run, forwards, clock::now()) {
-        blocks.note_exit(
+        blocks.note_messages_removed(
             BacklogRemovalReason::PossibleLoss(LossReason::Damage),
             BacklogReceiver::Node(peer.name().as_str()),
             || lost,
@@ -37,7 +37,7 @@ impl ForwardStreams {
         if let Some(stream) = self.inherited.lock().streams.get_mut(name)
             && stream.log.backlog.handle_loaded(&run, forwards)
         {
-            blocks.note_exit(
+            blocks.note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Node(name.to.as_str()),
                 || lost,
@@ -49,7 +49,7 @@ impl ForwardStreams {
     /// stops.
     pub async fn load_runs(self: Arc<Self>) {
         loop {
-            self.context.peers.budget().load_wanted().await;
+            self.context.peers.budget().page_in_requested().await;
             for peer in self.context.peers.all().into_iter().filter(|peer| peer.destination().is_some()) {
                 let run = peer.stream().poll_load();
                 run.into_iter().for_each(|run| {
@@ -77,7 +77,7 @@ impl ForwardStreams {
         if let Some((name, stream)) =
             largest.filter(|(_, it)| it.log.bytes() > own.as_ref().map_or(0, |own| own.0))
         {
-            let last = stream.log.last_within(0, bytes)?;
+            let last = stream.log.position_after_bytes(0, bytes)?;
             let dropped = stream.log.publishes(0..=last);
             stream.remove_through(last);
             stream.page(self.context.blocks());
@@ -86,7 +86,7 @@ impl ForwardStreams {
         drop(inherited);
         let ((_, peer), mut done, now) = (own?, Vec::new(), clock::now());
         let dropped = peer.stream().free(bytes, &mut done);
-        peer.stream().page(peer.is_reached(), now);
+        peer.stream().page(peer.was_just_reachable(), now);
         peer.counters.dropped_total_overflow.inc_by(dropped.count());
         confirm_all(done, now);
         Some((peer.name().clone(), dropped))

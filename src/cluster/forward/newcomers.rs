@@ -18,15 +18,19 @@ use crate::topic::SubscriptionFilter;
 impl ForwardStreams {
     /// Notes that a group has members on another node. If the group appeared while this node was down, it is given the
     /// matching publishes that this node has kept.
-    pub fn meet_group(self: &Arc<Self>, group: &SubscriptionFilter) {
+    pub fn note_remote_shared_group(self: &Arc<Self>, group: &SubscriptionFilter) {
         if let Some(has_served) = self.context.peers.newcomers.handle_group(group) {
-            spawn(self.clone().share_kept(Arc::new(group.clone()), has_served));
+            spawn(self.clone().replay_kept_publishes_to_group(Arc::new(group.clone()), has_served));
         }
     }
 
     /// Gives a group the matching publishes that this node's earlier incarnations have kept in their streams to
     /// themselves. With `has_served`, the stream of the current incarnation is searched, too.
-    async fn share_kept(self: Arc<Self>, group: Arc<SubscriptionFilter>, has_served: bool) {
+    async fn replay_kept_publishes_to_group(
+        self: Arc<Self>,
+        group: Arc<SubscriptionFilter>,
+        has_served: bool,
+    ) {
         grace_period::wait_for_publishes_being_routed().await;
         let me = self.context.me();
         let wanted = CatchUpStreamSelection {
@@ -64,12 +68,12 @@ impl ForwardStreams {
                 );
                 kept.into_iter().for_each(|forwards| self.inherit_all(&name, forwards));
             }
-            self.keep_order(&me, now);
+            self.pause_behind_inherited_streams(&me, now);
         }
         for peer in unrouted {
             let name = peer.name();
             if has_routes(name) || peers.find(name).is_none() {
-                peers.newcomers.note_routed(name);
+                peers.newcomers.note_routes_arrived(name);
             }
         }
     }

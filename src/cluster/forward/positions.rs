@@ -20,7 +20,7 @@ impl ForwardStreams {
 
     /// Calls `read` while no stream delivers anything. Returns the positions of the streams, and the result. `read` may
     /// take clients' locks.
-    pub fn hold_streams<T>(
+    pub fn with_deliveries_paused<T>(
         &self,
         read: impl FnOnce() -> T,
     ) -> (BTreeMap<IncarnationId, SessionStreamPosition>, T) {
@@ -39,7 +39,7 @@ impl ForwardStreams {
 
     /// Returns for each origin the position up to which all messages for persistent sessions are acknowledged or
     /// written.
-    pub fn settled_positions(&self) -> BTreeMap<IncarnationId, SessionStreamPosition> {
+    pub fn acked_or_stored_positions(&self) -> BTreeMap<IncarnationId, SessionStreamPosition> {
         self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect_map()
     }
 
@@ -51,26 +51,27 @@ impl ForwardStreams {
                 stream.lock().handle_stored(position.sequence);
             }
         }
-        self.context.activity.note_if(|| self.has_untold_releases());
+        self.context.activity.note_if(|| self.has_unsent_release_acks());
     }
 
     /// Returns whether any origin has yet to be told that it may delete more of its forwards.
-    pub(super) fn has_untold_releases(&self) -> bool {
+    pub(super) fn has_unsent_release_acks(&self) -> bool {
         self.inbound.all().iter().any(|(origin, stream)| {
-            let pinned = self.floors().of(origin_id_of(origin));
+            let pinned = self.lock_retention_pins().of(origin_id_of(origin));
             let has_news = stream.lock().has_news(pinned);
             has_news && self.context.peers.find(&origin.name).is_some()
         })
     }
 
     /// Tells other nodes which forwards they may forget, unless an acknowledgement has told them already.
-    pub(crate) fn tell_released(&self) {
+    pub(crate) fn send_release_acks(&self) {
         for (origin, stream) in self.inbound.all() {
-            let pinned = self.floors().of(origin_id_of(&origin));
+            let pinned = self.lock_retention_pins().of(origin_id_of(&origin));
             if stream.lock().has_news(pinned)
                 && let Some(peer) = self.context.peers.find(&origin.name)
             {
-                let acknowledgement = stream.lock().acknowledgement(&self.floors(), origin_id_of(&origin));
+                let acknowledgement =
+                    stream.lock().acknowledgement(&self.lock_retention_pins(), origin_id_of(&origin));
                 peer.send(&origin, |out| acknowledgement.append(out));
             }
         }

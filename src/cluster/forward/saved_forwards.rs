@@ -86,8 +86,8 @@ impl ForwardStreams {
             let (mut stream, key) = (peer.stream(), StoredForwardStreamKey::Own(peer.name()));
             let saved =
                 stream.save(|number, forward| save(key, StoredForwardChange::Single(number, forward)));
-            save(key, StoredForwardChange::Runs(stream.stored().save_runs()));
-            copies.extend(stream.awaited_copies());
+            save(key, StoredForwardChange::Runs(stream.stored().take_run_changes()));
+            copies.extend(stream.shared_copies_awaiting_save());
             drop(stream);
             (peer, saved)
         };
@@ -97,7 +97,10 @@ impl ForwardStreams {
             stream.save(|number, forward| {
                 save(StoredForwardStreamKey::Inherited(name), StoredForwardChange::Single(number, forward))
             });
-            save(StoredForwardStreamKey::Inherited(name), StoredForwardChange::Runs(stream.log.save_runs()));
+            save(
+                StoredForwardStreamKey::Inherited(name),
+                StoredForwardChange::Runs(stream.log.take_run_changes()),
+            );
         }
         SavedForwardPositions { positions, copies }
     }
@@ -132,7 +135,11 @@ impl ForwardStreams {
     /// Makes the next batch store even the forwards that destinations have accepted but may still need, because this
     /// node stops.
     pub(crate) fn save_all(&self) {
-        self.context.peers.all().iter().for_each(|peer| peer.stream().review_accepted(false, clock::now()));
+        self.context
+            .peers
+            .all()
+            .iter()
+            .for_each(|peer| peer.stream().mark_accepted_to_save_if_due(false, clock::now()));
     }
 
     /// Returns how many forwards [`ForwardStreams::save_forwards`] would report.
@@ -162,9 +169,9 @@ impl ForwardStreams {
 
     /// Restores from disk a run (a range of paged-out forwards) of `origin`, this node's last incarnation, for the node
     /// `to`.
-    pub fn restore_run(&self, origin: &IncarnationId, to: NodeName, run: MessageRun) {
+    pub fn restore_paged_out_range(&self, origin: &IncarnationId, to: NodeName, run: MessageRun) {
         self.context.peers.find_or_insert(&to).stream().stored().note_stored_run(run.clone());
-        self.inherit_run(&ForwardStreamId { origin: origin.clone(), to }, run, false);
+        self.inherit_paged_out_range(&ForwardStreamId { origin: origin.clone(), to }, run, false);
     }
 
     /// Restores a forward of this node's last incarnation, which was `origin`. Release a0e3e2a has stored no origin,

@@ -36,15 +36,15 @@ impl ForwardRouteFilters {
 
 impl ForwardStreams {
     /// Begins to filter the streams to a node whose routes are not known, if it is in another site.
-    pub(in crate::cluster) fn close_sieve(&self, name: &NodeName, now: Instant) {
+    pub(in crate::cluster) fn start_filtering_forwards_to(&self, name: &NodeName, now: Instant) {
         if self.context.is_far(name) {
-            self.context.peers.find_or_insert(name).set_sieve(UnroutedForwardFilter::Closed, now);
+            self.context.peers.find_or_insert(name).set_forward_filter(UnroutedForwardFilter::Closed, now);
             self.sieves.0.lock().insert(name.clone(), ForwardRouteFilterState::Asking(None));
         }
     }
 
     /// Handles the answer to [`CustodyMessage::AskRoutes`].
-    pub(in crate::cluster) fn handle_routes(&self, from: &IncarnationId, routes: Option<u64>) {
+    pub(in crate::cluster) fn handle_routes_reply(&self, from: &IncarnationId, routes: Option<u64>) {
         self.sieves
             .0
             .lock()
@@ -54,7 +54,7 @@ impl ForwardStreams {
 
     /// Updates the filters of streams to other sites: asks for the destination's routes, lets matching forwards through
     /// once the routes are here, and removes a filter when the backlog is sent. Called periodically.
-    pub fn review_sieves(
+    pub fn update_forward_filters(
         &self,
         has_routes_of: impl Fn(&IncarnationId, u64) -> bool,
         is_unknown: impl Fn(&NodeName) -> bool,
@@ -99,7 +99,7 @@ impl ForwardStreams {
             if let UnroutedForwardFilter::Off = sieve {
                 set(None);
             }
-            peer.set_sieve(sieve, now);
+            peer.set_forward_filter(sieve, now);
         }
     }
 }

@@ -97,7 +97,7 @@ impl ForwardStreams {
         let waits = !self.sieves.is_empty() || peers.find(self.context.name_of_node()).is_some();
         earliest([
             peers.all().iter().filter_map(|peer| peer.poll_timeout(now)).min(),
-            self.has_untold_releases().then(|| next_busy_tick(now)),
+            self.has_unsent_release_acks().then(|| next_busy_tick(now)),
             waits.then(|| next_waiting_tick(now)),
         ])
     }
@@ -114,13 +114,13 @@ impl ForwardStreams {
 
     /// Locks the pins: the marks from which origins must keep their forwards to this node, for sessions that have yet
     /// to read them. Only the table of peers may be locked while the guard is held.
-    pub fn floors(&self) -> MutexGuard<'_, StreamRetentionPins> {
+    pub fn lock_retention_pins(&self) -> MutexGuard<'_, StreamRetentionPins> {
         self.floors.lock()
     }
 
     /// Returns a shared handle to the marks from which origins must keep their forwards, for a task without access to
     /// the cluster.
-    pub(crate) fn shared_floors(&self) -> Arc<Mutex<StreamRetentionPins>> {
+    pub(crate) fn shared_retention_pins(&self) -> Arc<Mutex<StreamRetentionPins>> {
         self.floors.clone()
     }
 

@@ -128,9 +128,9 @@ impl SessionFetchStateMachine {
                 (SessionFetchState::Choosing, SessionFetchStep::ListHolders)
             }
             (SessionFetchState::Choosing, SessionFetchStepOutcome::Listed(mut holders)) => {
-                holders.thin_sort_by_key(|holder| holder.claim);
+                holders.small_code_sort_by_key(|holder| holder.claim);
                 self.holders = holders;
-                self.take_next()
+                self.fetch_from_newest_holder()
             }
             (SessionFetchState::Taking, SessionFetchStepOutcome::Done) => {
                 (SessionFetchState::Subscribing, SessionFetchStep::Subscribe)
@@ -154,7 +154,7 @@ impl SessionFetchStateMachine {
                     || (failed == SessionFetchFailure::Gone && self.asked_all);
                 (SessionFetchState::Declining, SessionFetchStep::Decline(failed))
             }
-            (SessionFetchState::Declining, _) => self.take_next(),
+            (SessionFetchState::Declining, _) => self.fetch_from_newest_holder(),
             _ => self.finish(),
         };
         self.state = state;
@@ -163,7 +163,7 @@ impl SessionFetchStateMachine {
 
     /// Takes the session of the holder with the newest claim. The former owner may have claimed the session without
     /// receiving it. Then another node still has it, and offers it to the node with the latest claim.
-    fn take_next(&mut self) -> (SessionFetchState, SessionFetchStep) {
+    fn fetch_from_newest_holder(&mut self) -> (SessionFetchState, SessionFetchStep) {
         debug_assert!(self.holders.is_sorted_by_key(|it| it.claim), "offers are not sorted by claim");
         match self.holders.pop() {
             Some(holder) => (SessionFetchState::Taking, SessionFetchStep::Take(holder)),

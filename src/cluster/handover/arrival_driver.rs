@@ -27,8 +27,10 @@ pub(super) async fn run(handovers: Arc<Handovers>, beginning: SessionFetchInput)
     let SessionFetchInput { id, former, discards, sequence, settled, finish } = beginning;
     // A new session does not wait until the old one has ended in another site.
     let former = former.filter(|it| !discards || handovers.context.is_awaited(&it.name));
-    let deadline =
-        HandoverStepDeadline::for_claim(sequence, handovers.context.move_timeout_with(former.as_ref()));
+    let deadline = HandoverStepDeadline::for_claim(
+        sequence,
+        handovers.context.session_move_timeout_with(former.as_ref()),
+    );
     let mut driver = SessionFetchDriver {
         handovers: &handovers,
         id: &id,
@@ -50,7 +52,7 @@ pub(super) async fn run(handovers: Arc<Handovers>, beginning: SessionFetchInput)
     }
     drop(driver);
     let late = handovers.arrivals.finish(&id, &finish);
-    handovers.forget_arrival(&id, None);
+    handovers.forget_unawaited_fetch(&id, None);
     if discards {
         return;
     }
@@ -102,7 +104,7 @@ impl<'a> SessionFetchDriver<'a> {
         let (handovers, id, mut deadline) = (self.handovers, self.id, self.deadline);
         match step {
             SessionFetchStep::Ask => tokio::select! {
-                answered = self.ask_former() => {
+                answered = self.await_former_owner_offer() => {
                     answered.map_or(SessionFetchStepOutcome::Interrupted, SessionFetchStepOutcome::Answered)
                 }
                 () = await_claim_superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
@@ -111,7 +113,7 @@ impl<'a> SessionFetchDriver<'a> {
                 // Without a former owner there is most likely no session to wait for.
                 let awaited = if self.former.is_some() { handovers.context.reachable() } else { Vec::new() };
                 tokio::select! {
-                    _ = deadline.bound(handovers, &awaited, self.hear_all_holders()) => SessionFetchStepOutcome::Done,
+                    _ = deadline.bound(handovers, &awaited, self.await_all_session_offers()) => SessionFetchStepOutcome::Done,
                     () = await_claim_superseded(handovers, id) => SessionFetchStepOutcome::Interrupted,
                 }
             }
@@ -139,13 +141,13 @@ impl<'a> SessionFetchDriver<'a> {
 
     /// Waits for the answer of the former owner. Returns whether it offers the session. If that node is silent, the
     /// node with the replica of its sessions is asked. Returns `None` if the time is over.
-    async fn ask_former(&mut self) -> Option<bool> {
+    async fn await_former_owner_offer(&mut self) -> Option<bool> {
         let SessionFetchDriver { handovers, id, discards, mut deadline, .. } = *self;
         let Some(former) = &self.former else { return Some(false) };
         let awaited = if discards { &[] } else { self.former.as_slice() };
         match deadline.bound(handovers, awaited, ask(handovers, id, former)).await {
             Some(Some(offered)) => return Some(offered),
-            None if handovers.is_heard(former) => return None,
+            None if handovers.is_peer_responsive(former) => return None,
             Some(None) | None => {}
         }
         // If this node has a replica of the silent owner, the session is restored from it, and no other node has to
@@ -158,7 +160,7 @@ impl<'a> SessionFetchDriver<'a> {
         };
         // The keeper gets a full timeout, however long the wait for the former owner has taken.
         if is_missing() {
-            deadline.extend(handovers.context.move_timeout());
+            deadline.extend(handovers.context.session_move_timeout());
         }
         let awaited = if is_missing() { handovers.context.reachable() } else { Vec::new() };
         deadline.bound(handovers, &awaited, ask_keeper(handovers, id, former, is_missing)).await
@@ -194,17 +196,20 @@ impl<'a> SessionFetchDriver<'a> {
         let departs = handovers.departures.lock().contains_key(self.id);
         let stays = !departs && host.client_awareness(self.id) == ClientSessionAwareness::Known;
         let own = host.session_claim(self.id).filter(|own| stays && own.0 < u64::MAX);
-        handovers.arrivals.take_holders(self.id, own.unwrap_or_default())
+        handovers.arrivals.take_offers_since(self.id, own.unwrap_or_default())
     }
 
     /// Waits until all nodes that can be reached have acknowledged the claim, and until their offers are here.
-    async fn hear_all_holders(&mut self) {
+    async fn await_all_session_offers(&mut self) {
         let _ = self.settled.changed().await;
         // A node sends its offer before it acknowledges the claim, but a relayed acknowledgement can overtake the
         // offer. So one more round trip to all nodes follows. Without a former owner, no offer is expected.
         if self.former.is_some() {
             // Other sites are asked, too. The session may have moved to one, which has not acknowledged the claim.
-            self.handovers.fences.fence(None, None, self.handovers.context.move_timeout() / 4, true).await;
+            self.handovers
+                .fences
+                .fence(None, None, self.handovers.context.session_move_timeout() / 4, true)
+                .await;
         }
     }
 
@@ -212,11 +217,11 @@ impl<'a> SessionFetchDriver<'a> {
     /// replica of a node that has restarted with an older state.
     async fn merge_others(&mut self, mut holders: Vec<SessionOfferingNode>) {
         let (handovers, id) = (self.handovers, self.id);
-        let deadline = clock::now() + handovers.context.move_timeout() / 2;
-        if handovers.sets.has_returning() {
-            let _ = timeout_at(deadline.into(), self.hear_all_holders()).await;
+        let deadline = clock::now() + handovers.context.session_move_timeout() / 2;
+        if handovers.sets.has_just_restarted_member() {
+            let _ = timeout_at(deadline.into(), self.await_all_session_offers()).await;
         }
-        holders.extend(handovers.arrivals.take_holders(id, Stamp::default()));
+        holders.extend(handovers.arrivals.take_offers_since(id, Stamp::default()));
         if !holders.is_empty() {
             holders.into_iter().for_each(|holder| handovers.begin_merge(id.into(), holder));
             wait_while(deadline, || handovers.merging.contains(id)).await;
@@ -225,7 +230,7 @@ impl<'a> SessionFetchDriver<'a> {
 
     fn decline(&mut self, failed: SessionFetchFailure) {
         if failed == SessionFetchFailure::Silent {
-            self.deadline.extend(self.handovers.context.move_timeout() / 2);
+            self.deadline.extend(self.handovers.context.session_move_timeout() / 2);
         }
         // Drops the half-received session before the offering node is told that it is declined.
         let Some(IncomingSessionTransfer { offer, .. }) = self.transfer.take() else { return };
@@ -317,7 +322,12 @@ impl IncomingSessionTransfer<'_> {
         self.offer.send_step(SessionOfferMessage::Take { complete: true });
         self.received = self
             .offer
-            .receive(self.offer.handovers.context.move_timeout_with(Some(&self.offer.holder.incarnation_id)))
+            .receive(
+                self.offer
+                    .handovers
+                    .context
+                    .session_move_timeout_with(Some(&self.offer.holder.incarnation_id)),
+            )
             .await?;
         Ok(())
     }
@@ -337,13 +347,14 @@ impl IncomingSessionTransfer<'_> {
             .ok_or(SessionFetchFailure::Silent)?;
         let SessionAwaitingMessages { arriving, next_from, .. } =
             self.subscribed.as_ref().ok_or(SessionFetchFailure::Gone)?;
-        let (sequence, routes, next_from) = (peer.last_forward(), arriving.routed_by(), *next_from);
+        let (sequence, routes, next_from) =
+            (peer.last_forward_sequence(), arriving.last_route_sequence(), *next_from);
         self.offer.send_step(SessionOfferMessage::ShipAfter { sequence, routes, next_from });
         // Waits for twice the timeout, because the sender may need a whole one to prepare the snapshot. A lost link
         // ends the wait.
         self.received = self
             .offer
-            .receive(2 * handovers.context.move_timeout_with(Some(&self.offer.holder.incarnation_id)))
+            .receive(2 * handovers.context.session_move_timeout_with(Some(&self.offer.holder.incarnation_id)))
             .await?;
         Ok(())
     }
@@ -388,7 +399,7 @@ impl IncomingSessionTransfer<'_> {
 async fn await_inbound_publishes(handovers: &Arc<Handovers>) -> Vec<u64> {
     handovers
         .fences
-        .fence(None, None, handovers.context.move_timeout() / 4, false)
+        .fence(None, None, handovers.context.session_move_timeout() / 4, false)
         .await
         .missing
         .into_iter()
@@ -415,7 +426,7 @@ async fn subscribe(
     if arriving.is_unknown() && handovers.arrivals.is_waited_for(id) {
         return Err(SessionFetchFailure::Unknown);
     }
-    handovers.await_routed(arriving.routed_by()).await;
+    handovers.await_routes_propagated(arriving.last_route_sequence()).await;
     grace_period::wait_for_publishes_being_routed().await;
     Ok(SessionAwaitingMessages { arriving, claim, next_from })
 }
@@ -494,7 +505,7 @@ impl<'a> SessionOffer<'a> {
                 Err(_) => {
                     let way = self.handovers.context.way_to(&self.holder.incarnation_id);
                     if std::mem::replace(&mut self.way, way) != way {
-                        deadline.shorten(self.handovers.context.move_timeout());
+                        deadline.shorten(self.handovers.context.session_move_timeout());
                     }
                 }
             }

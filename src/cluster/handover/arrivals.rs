@@ -113,7 +113,7 @@ impl SessionFetches {
     }
 
     /// Records a node's offer of a session. Gives the offer back if no running fetch can use it.
-    pub fn handle_holding(&self, id: &str, holder: SessionOfferingNode) -> Option<SessionOfferingNode> {
+    pub fn handle_session_offer(&self, id: &str, holder: SessionOfferingNode) -> Option<SessionOfferingNode> {
         match self.entries.lock().get_mut(id) {
             Some(entry) if !*entry.finished.borrow() && entry.holders.len() < HANDOVER_INBOX_MESSAGES_MAX => {
                 entry.holders.push(holder);
@@ -130,7 +130,7 @@ impl SessionFetches {
     }
 
     /// Notes that a node does not have the session.
-    pub fn handle_nothing(&self, id: &str, from: &IncarnationId) {
+    pub fn handle_session_not_held(&self, id: &str, from: &IncarnationId) {
         if let Some(entry) = self.entries.lock().get_mut(id)
             && entry.asked.last() == Some(from)
         {
@@ -184,7 +184,7 @@ impl SessionFetches {
     }
 
     /// Removes and returns the offers of a session whose claims are at least as new as `from`.
-    pub(super) fn take_holders(&self, id: &str, from: Stamp) -> Vec<SessionOfferingNode> {
+    pub(super) fn take_offers_since(&self, id: &str, from: Stamp) -> Vec<SessionOfferingNode> {
         let mut entries = self.entries.lock();
         entries
             .get_mut(id)
@@ -197,7 +197,7 @@ impl SessionFetches {
 impl Handovers {
     /// Forgets an arrival for which no connection waits. A session that has arrived stays, but a claim without a
     /// session is taken back. `gone` is a connection that has stopped waiting.
-    pub(super) fn forget_arrival(&self, id: &str, gone: Option<u64>) {
+    pub(super) fn forget_unawaited_fetch(&self, id: &str, gone: Option<u64>) {
         if let Some(claimed) = self.arrivals.take_unawaited(id, gone)
             && self.context.host.session_claim(id) != Some(claimed.stamp)
         {
@@ -207,9 +207,9 @@ impl Handovers {
     }
 
     /// Waits until every reachable node has this node's route changes up to `sequence`, or the wait times out.
-    pub(super) async fn await_routed(&self, sequence: u64) {
+    pub(super) async fn await_routes_propagated(&self, sequence: u64) {
         let mut routed = self.sets.settled(ROUTES_SET, sequence, clock::now());
-        let _ = timeout(2 * self.context.move_timeout(), routed.changed()).await;
+        let _ = timeout(2 * self.context.session_move_timeout(), routed.changed()).await;
     }
 
     /// Takes a session from a node that is about to leave. Nothing happens if a reachable node has claimed the session
@@ -223,12 +223,19 @@ impl Handovers {
         if !is_free || self.context.host.session_claim(id).is_some() || self.arrivals.claim(id).is_some() {
             return;
         }
-        self.begin_arrival(id, None, false, Some(from.clone()), || self.sets.write_next_claim(id, now), now);
+        self.begin_session_fetch(
+            id,
+            None,
+            false,
+            Some(from.clone()),
+            || self.sets.write_adoption_claim(id, now),
+            now,
+        );
     }
 
     /// Claims a session and begins to fetch it, unless that has already begun. `holder` is asked for it if no other
     /// node has claimed it.
-    pub(super) fn begin_arrival(
+    pub(super) fn begin_session_fetch(
         self: &Arc<Self>,
         id: &str,
         waiter: Option<u64>,
@@ -280,19 +287,19 @@ impl Handovers {
 
     /// Declines for now to merge an older session of the client. The node that has it will offer it again.
     pub(super) fn put_off_merge(&self, id: &str, holder: &SessionOfferingNode) {
-        self.expect_further_offer(id, holder);
+        self.keep_merge_state_for_reoffer(id, holder);
         self.context.send_step(&holder.incarnation_id, id, holder.offer, SessionOfferMessage::Declined);
     }
 
     /// Keeps the information that a session needs for a merge until `holder` has had time to offer its older session
     /// again.
-    pub(super) fn expect_further_offer(&self, id: &str, holder: &SessionOfferingNode) {
+    pub(super) fn keep_merge_state_for_reoffer(&self, id: &str, holder: &SessionOfferingNode) {
         // A node that misses the answer to its offer waits for a whole timeout before it offers again.
         let now = clock::now();
         self.context.activity.note();
-        self.stale_sessions.insert_due(
+        self.stale_sessions.expect_offer_until(
             id,
-            now + 2 * self.context.move_timeout_with(Some(&holder.incarnation_id)),
+            now + 2 * self.context.session_move_timeout_with(Some(&holder.incarnation_id)),
             now,
         );
     }

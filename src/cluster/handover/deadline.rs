@@ -57,7 +57,7 @@ impl HandoverStepDeadline {
     ) -> bool {
         let now = clock::now();
         if awaited.into_iter().any(|it| self.is_held_up(handovers, it, now)) {
-            self.at = self.at.max((now + handovers.context.move_timeout()).min(self.limit));
+            self.at = self.at.max((now + handovers.context.session_move_timeout()).min(self.limit));
         }
         now >= self.at
     }
@@ -71,9 +71,9 @@ impl HandoverStepDeadline {
             now >= due && handovers.sets.node().acknowledged_by(SESSION_CLAIMS_SET, other) < claim
         };
         (peer.delay().is_thin
-            || peer.oldest_letter().is_some_and(is_late)
+            || peer.oldest_reliable_frame_time().is_some_and(is_late)
             || self.claim.is_some_and(is_missing))
-            && handovers.is_heard(other)
+            && handovers.is_peer_responsive(other)
     }
 
     /// Returns the result of `work`, which waits for these nodes, or `None` if the deadline passes first.
@@ -102,7 +102,7 @@ impl HandoverStepDeadline {
 impl Handovers {
     /// Returns whether a node answers both on its link or path and to probes. The first alone is not enough: a path to
     /// a lost node seems to work until the failure of its last link is known here, and a lossy link for even longer.
-    pub(super) fn is_heard(&self, other: &IncarnationId) -> bool {
+    pub(super) fn is_peer_responsive(&self, other: &IncarnationId) -> bool {
         self.context.answers(other)
             && !matches!(self.sets.node().member_state(other), Some(MemberState::Suspect | MemberState::Dead))
     }

@@ -199,7 +199,7 @@ impl SessionSendStateMachine {
                 (SessionSendState::Offering, SessionSendStep::Offer { is_known })
             }
             (SessionSendState::Releasing, _) => (SessionSendState::Over, SessionSendStep::Deny),
-            (SessionSendState::Offering, _) => (SessionSendState::Offered, self.receive(None, 1)),
+            (SessionSendState::Offering, _) => (SessionSendState::Offered, self.await_message_step(None, 1)),
             (SessionSendState::Offered, SessionSendStepOutcome::Received(offer, message)) => match message {
                 SessionOfferMessage::Take { complete: true } => {
                     (SessionSendState::SendingRecord(offer), SessionSendStep::SendRecord(offer))
@@ -212,12 +212,12 @@ impl SessionSendStateMachine {
                 // Keeps the session to offer it again: the new owner may have declined only because its client was not
                 // connected yet.
                 SessionOfferMessage::Declined => (SessionSendState::Pausing, SessionSendStep::Keep),
-                _ => (SessionSendState::Offered, self.receive(None, 1)),
+                _ => (SessionSendState::Offered, self.await_message_step(None, 1)),
             },
             (SessionSendState::SendingRecord(offer), SessionSendStepOutcome::Done) => {
                 // Allows three timeouts, because the new owner waits for its routes to reach all nodes, as it does
                 // before a SUBACK.
-                (SessionSendState::AwaitingRoutes(offer), self.receive(Some(offer), 3))
+                (SessionSendState::AwaitingRoutes(offer), self.await_message_step(Some(offer), 3))
             }
             (
                 SessionSendState::AwaitingRoutes(offer),
@@ -265,7 +265,7 @@ impl SessionSendStateMachine {
         step
     }
 
-    fn receive(&self, offer: Option<u64>, timeouts: u32) -> SessionSendStep {
+    fn await_message_step(&self, offer: Option<u64>, timeouts: u32) -> SessionSendStep {
         let patience = timeouts * self.timeout;
         SessionSendStep::Receive { offer, patience, patience_if_superseded: Duration::ZERO }
     }

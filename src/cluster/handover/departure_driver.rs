@@ -52,15 +52,15 @@ pub(super) async fn run(
     };
     let news = &handovers.context.custody_news;
     news.wait_while(clock::now() + LINK_WAIT_BEFORE_HANDOVER, || {
-        lacks_link() || handovers.sets.awaits_announcements(clock::now())
+        lacks_link() || handovers.sets.awaits_new_member_gossip(clock::now())
     })
     .await;
     // Updates which nodes hold messages of ended origins, so that the session leaves with a position for every origin.
-    if handovers.sets.has_met_lately(clock::now()) {
+    if handovers.sets.has_just_met_member(clock::now()) {
         handovers.sets.review_heirs();
     }
     news.wait_while(clock::now() + RESTART_DISK_REPORT_TIMEOUT, || {
-        handovers.may_be_obsolete(&id, &is_judged)
+        handovers.replica_may_be_obsolete(&id, &is_judged)
     })
     .await;
     handovers.revive(&id);
@@ -77,7 +77,9 @@ pub(super) async fn run(
         pins: Vec::new(),
     };
     let (mut departure, mut step) = SessionSendStateMachine::new(
-        handovers.context.move_timeout_with(handovers.sets.owner_elsewhere(&id).map(|it| it.owner).as_ref()),
+        handovers
+            .context
+            .session_move_timeout_with(handovers.sets.owner_elsewhere(&id).map(|it| it.owner).as_ref()),
     );
     while step != SessionSendStep::End {
         step = departure.handle(driver.carry_out(step).await);
@@ -96,7 +98,7 @@ pub(super) async fn run(
     // The session may have returned and moved away again in the meantime.
     if handovers.sets.owner_elsewhere(&id).is_some() && handovers.context.host.session_claim(&id).is_some() {
         sleep(Duration::from_millis(1)).await;
-        handovers.begin_departure(&id);
+        handovers.begin_session_send(&id);
     }
 }
 
@@ -135,7 +137,7 @@ impl SessionSendDriver<'_> {
                 SessionSendStepOutcome::Released(self.session.is_some())
             }
             SessionSendStep::Deny => {
-                handovers.fences.settle_publishes().await;
+                handovers.fences.await_own_publishes_received().await;
                 if handovers.context.host.session_claim(id).is_none() {
                     handovers.context.send(&self.owner, &HandoverMessage::Nothing { id: id.into() });
                 }
@@ -149,7 +151,7 @@ impl SessionSendDriver<'_> {
                     let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
                     handovers.context.send(&self.owner, &holding);
                 }
-                handovers.fences.settle_publishes().await;
+                handovers.fences.await_own_publishes_received().await;
                 SessionSendStepOutcome::Done
             }
             SessionSendStep::Receive { offer, mut patience, patience_if_superseded } => {
@@ -159,7 +161,7 @@ impl SessionSendDriver<'_> {
                         && handovers.context.is_far(&self.owner.name)
                     {
                         true => SESSION_REOFFER_EVERY + 2 * handovers.context.round_trip_to(&self.owner),
-                        false => handovers.context.move_timeout(),
+                        false => handovers.context.session_move_timeout(),
                     };
                     patience = patience.min(first + clock::since(self.began));
                 }
@@ -170,9 +172,9 @@ impl SessionSendDriver<'_> {
             }
             SessionSendStep::SendRecord(offer) => {
                 let record = self.session.as_ref().map(|session| session.record()).unwrap_or_default();
-                self.ship(offer, &record).await
+                self.send_session_bytes(offer, &record).await
             }
-            SessionSendStep::Fence(after) => self.fence(after).await,
+            SessionSendStep::Fence(after) => self.fence_in_flight_publishes(after).await,
             SessionSendStep::SendSnapshot(offer, portion) => self.send_snapshot(offer, portion).await,
             SessionSendStep::Forget => {
                 let filters = self.session.as_ref().map(|session| session.filters()).unwrap_or_default();
@@ -191,7 +193,7 @@ impl SessionSendDriver<'_> {
                 }
                 self.session.take().inspect(|session| session.keep());
                 tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
-                let _ = timeout(SESSION_REOFFER_EVERY, self.superseded()).await;
+                let _ = timeout(SESSION_REOFFER_EVERY, self.await_new_owner_superseded()).await;
                 SessionSendStepOutcome::Done
             }
             SessionSendStep::End => SessionSendStepOutcome::Done,
@@ -200,8 +202,8 @@ impl SessionSendDriver<'_> {
 
     /// Returns the time limit for each step that prepares the snapshot: a quarter of the time that a CONNECT waits for
     /// its session.
-    fn short(&self) -> Duration {
-        self.handovers.context.move_timeout() / 4
+    fn snapshot_step_timeout(&self) -> Duration {
+        self.handovers.context.session_move_timeout() / 4
     }
 
     async fn read_claims(&self) -> SessionClaims {
@@ -210,7 +212,7 @@ impl SessionSendDriver<'_> {
         if !self.handovers.context.is_waking()
             && let Some(handled) = self.handovers.context.host.finish_received(self.id)
         {
-            let _ = timeout(self.short(), handled).await;
+            let _ = timeout(self.snapshot_step_timeout(), handled).await;
         }
         let owner = self.handovers.sets.owner_elsewhere(self.id);
         let own = self.handovers.context.host.session_claim(self.id);
@@ -220,10 +222,13 @@ impl SessionSendDriver<'_> {
         SessionClaims { owner, own, connected, is_connected, end, lacks_claim }
     }
 
-    async fn fence(&mut self, after: Option<NewOwnerRouteWatermark>) -> SessionSendStepOutcome {
+    async fn fence_in_flight_publishes(
+        &mut self,
+        after: Option<NewOwnerRouteWatermark>,
+    ) -> SessionSendStepOutcome {
         let (handovers, session) = (self.handovers, self.session.as_deref());
-        let settled = clock::now() + handovers.context.move_timeout() / 2;
-        while session.is_some_and(|session| !session.is_acknowledged()) && clock::now() < settled {
+        let settled = clock::now() + handovers.context.session_move_timeout() / 2;
+        while session.is_some_and(|session| !session.are_publishes_confirmed()) && clock::now() < settled {
             sleep(Duration::from_millis(1)).await;
         }
         let to = after.map(|after| (self.owner.clone(), after.routes));
@@ -231,12 +236,12 @@ impl SessionSendDriver<'_> {
         // snapshot.
         if let Some((owner, routes)) = &to {
             let learns = timeout(
-                handovers.context.move_timeout_with(Some(owner)) / 4,
+                handovers.context.session_move_timeout_with(Some(owner)) / 4,
                 handovers.sets.wait_for_routes_of(owner, *routes),
             );
             let knows = tokio::select! {
                 knows = learns => knows.unwrap_or(false),
-                () = self.superseded() => false,
+                () = self.await_new_owner_superseded() => false,
             };
             if !knows {
                 return SessionSendStepOutcome::Failed;
@@ -246,16 +251,16 @@ impl SessionSendDriver<'_> {
         let asked = after.map(|NewOwnerRouteWatermark { sequence, next_from, .. }| {
             (self.owner.clone(), PublishFenceReply { sequence, publishes: next_from })
         });
-        let patience = if after.is_some() { self.short() } else { PUBLISH_WAIT_BEFORE_MERGE };
+        let patience = if after.is_some() { self.snapshot_step_timeout() } else { PUBLISH_WAIT_BEFORE_MERGE };
         let fence = tokio::select! {
             fence = handovers.fences.fence(asked, to, patience, false) => fence,
             // Stops waiting for publishes in flight if a third node claims the session, so that this claim is not
             // delayed.
-            () = self.superseded() => return SessionSendStepOutcome::Failed,
+            () = self.await_new_owner_superseded() => return SessionSendStepOutcome::Failed,
         };
         // Tells the sessions of all current origins. The new owner assumes that the session knows each origin that was
         // just waited for.
-        handovers.readers.meet_present_origins();
+        handovers.readers.register_current_origins();
         self.fence = fence;
         self.fence.received.push((handovers.streams.number(), own));
         SessionSendStepOutcome::Done
@@ -273,18 +278,18 @@ impl SessionSendDriver<'_> {
         };
         let new: Vec<_> = pins.into_iter().filter(|pin| !self.pins.contains(pin)).collect();
         self.pins.extend(new);
-        self.ship(offer, &state).await
+        self.send_session_bytes(offer, &state).await
     }
 
     /// Waits until the claim of the new owner does not count any more.
-    async fn superseded(&self) {
+    async fn await_new_owner_superseded(&self) {
         let is_owner = |claim: Claim| claim.owner == self.owner;
         while self.handovers.sets.owner_elsewhere(self.id).is_some_and(is_owner) {
             sleep(FENCE_LIVENESS_CHECK_EVERY).await;
         }
     }
 
-    async fn ship(&self, offer: u64, bytes: &[u8]) -> SessionSendStepOutcome {
+    async fn send_session_bytes(&self, offer: u64, bytes: &[u8]) -> SessionSendStepOutcome {
         let is_sent = self.handovers.context.send_pieces(&self.owner, bytes, |number, bytes, last| {
             let step = SessionOfferMessage::NumberedPiece { number, bytes: bytes.to_vec(), last };
             HandoverMessage::Session { id: self.id.into(), offer, step }
@@ -315,10 +320,10 @@ impl SessionSendDriver<'_> {
             // Follows the timeout as it shrinks with the network's congestion. The offer must be repeated soon, because
             // the new owner does not expect an older session for long.
             if offer.is_none() {
-                deadline.shorten(self.handovers.context.move_timeout_with(Some(&owner)));
+                deadline.shorten(self.handovers.context.session_move_timeout_with(Some(&owner)));
             }
             if self.handovers.context.way_to(&owner) != way {
-                deadline.shorten(self.handovers.context.move_timeout());
+                deadline.shorten(self.handovers.context.session_move_timeout());
             }
             if !is_superseded
                 && self.handovers.sets.owner_elsewhere(self.id).is_some_and(|it| it.owner != owner)

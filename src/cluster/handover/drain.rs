@@ -39,7 +39,7 @@ impl Handovers {
     /// Returns the nodes that can be asked to take a session: those of this site, or else those of others.
     pub fn drain_targets(&self) -> Vec<DrainTarget> {
         let (far, near): (Vec<_>, Vec<_>) =
-            self.staying().into_iter().partition(|it| self.context.is_far(&it.incarnation_id.name));
+            self.staying_nodes().into_iter().partition(|it| self.context.is_far(&it.incarnation_id.name));
         // Clients may have no way to another site.
         if near.is_empty() {
             far.into_iter().map(|it| DrainTarget { mqtt: None, ..it }).collect()
@@ -48,7 +48,7 @@ impl Handovers {
         }
     }
 
-    fn staying(&self) -> Vec<DrainTarget> {
+    fn staying_nodes(&self) -> Vec<DrainTarget> {
         let staying = self.context.members.staying().into_iter();
         let able = staying.filter(|(incarnation_id, _)| {
             let peer = self.context.peers.find(&incarnation_id.name);
@@ -73,7 +73,7 @@ impl Handovers {
     /// Returns whether sessions are still moving to `asker`, a restarted node that asks in rounds. After its first
     /// round, a move counts only if the previous round saw it, too: otherwise busy clients would let no round be quiet.
     /// Two quiet rounds still prove that earlier moves are over.
-    pub(in crate::cluster) fn hands_back_to(&self, asker: &IncarnationId) -> bool {
+    pub(in crate::cluster) fn has_sessions_returning_to(&self, asker: &IncarnationId) -> bool {
         let mut ids = self.departing();
         ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *asker));
         let mut met = self.moves_at_last_round.lock();
@@ -87,8 +87,8 @@ impl Handovers {
     /// for sessions that were here have been passed on. The wait is limited, in case a node does not answer.
     pub async fn flush(&self) {
         let deadline = clock::now() + DRAIN_FLUSH_TIMEOUT;
-        if !self.streams.floors().is_empty() {
-            tokio::time::sleep(self.context.move_timeout()).await;
+        if !self.streams.lock_retention_pins().is_empty() {
+            tokio::time::sleep(self.context.session_move_timeout()).await;
         }
         wait_while(deadline, || self.context.peers.has_backlog() || !self.sets.peers_have_own_changes())
             .await;

@@ -37,12 +37,12 @@ impl Handovers {
     /// Returns how a retained will is ordered against other retained messages of its topic. `connected` is the claim of
     /// the will's connection. Returns `None` if the will must not be published, because its client has long been
     /// connected to another node.
-    pub fn place_will(&self, id: &str, connected: Stamp, now: Instant) -> Option<RetainedWriteOrder> {
+    pub fn will_retain_order(&self, id: &str, connected: Stamp, now: Instant) -> Option<RetainedWriteOrder> {
         if let Some(later) =
             self.sets.owner_elsewhere(id).map(|it| it.connected()).filter(|it| *it > connected)
         {
             let age = Duration::from_millis(clock::cluster_ms().saturating_sub(later.ms()));
-            return (age < TAKEOVER_TIMEOUT_MULTIPLIER * self.context.move_timeout())
+            return (age < TAKEOVER_TIMEOUT_MULTIPLIER * self.context.session_move_timeout())
                 .then_some(RetainedWriteOrder::Before(later));
         }
         // Only a peer with a direct link counts as answering. A relayed path may rest on news from before this node was
@@ -59,7 +59,7 @@ impl Handovers {
         // With other sites, the client may always be connected elsewhere unnoticed, because their claims arrive late.
         if silent.is_empty() && self.context.sites.statuses().is_empty() {
             // A node that is back may not have told yet where the client has connected meanwhile.
-            return Some(if self.sets.has_met_lately(now) {
+            return Some(if self.sets.has_just_met_member(now) {
                 RetainedWriteOrder::Next(connected)
             } else {
                 RetainedWriteOrder::Now

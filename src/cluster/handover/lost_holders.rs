@@ -16,17 +16,19 @@ pub type IsJudged = Arc<dyn Fn(ReplicaId) -> bool + Send + Sync>;
 impl Handovers {
     /// Continues a session from its replica if its node cannot be reached, or merges the replica into the session here.
     pub(in crate::cluster) fn revive(&self, client: &str) {
-        if let Some(replicated) = self.context.replica_of_lost(client)
-            && self.sets.discards_below(client) <= replicated.claim
+        if let Some(replicated) = self.context.session_replica_of_down_node(client)
+            && self.sets.sessions_discarded_below(client) <= replicated.claim
         {
-            self.context.continue_session(&replicated, replicated.claim, client);
+            self.context.restore_session_from_replica(&replicated, replicated.claim, client);
         }
     }
 
     /// Returns whether the replica of a client's session may turn out to be obsolete: its node has started again, and
     /// has not said yet what its disk has. A session from such a replica would take messages that the client has had.
-    pub(in crate::cluster) fn may_be_obsolete(&self, client: &str, is_judged: &IsJudged) -> bool {
-        let Some(ReplicatedSession { replica, nodes, .. }) = self.context.replica_of_lost(client) else {
+    pub(in crate::cluster) fn replica_may_be_obsolete(&self, client: &str, is_judged: &IsJudged) -> bool {
+        let Some(ReplicatedSession { replica, nodes, .. }) =
+            self.context.session_replica_of_down_node(client)
+        else {
             return false;
         };
         let is_later = |it: &IncarnationId| nodes.first().is_some_and(|of| of.name == it.name && of < it);

@@ -99,7 +99,7 @@ pub struct Handovers {
     /// The tasks that handle messages of new owners, by client identifier.
     departures: Mutex<HashMap<Box<str>, mpsc::Sender<MessageFromNewOwner>>>,
     /// For each restarted node, the clients whose sessions were moving to it when it last asked. See
-    /// [`Handovers::hands_back_to`].
+    /// [`Handovers::has_sessions_returning_to`].
     moves_at_last_round: Mutex<HashMap<NodeName, (IncarnationId, ClientIds)>>,
     /// The channels to the tasks that receive sessions, by offering node and number of the offer.
     offers: Mutex<HashMap<(IncarnationId, u64), mpsc::Sender<SessionOfferMessage>>>,
@@ -204,7 +204,7 @@ impl Handovers {
 
     /// Handles another node's claim that has become the newest on a session. If the session is here, it is offered to
     /// that node before the claim is acknowledged.
-    pub(super) fn handle_won(&self, winner: &Winner) {
+    pub(super) fn handle_winning_peer_claim(&self, winner: &Winner) {
         let Ok(id) = std::str::from_utf8(winner.entry.key()) else { return };
         let claim = Claim::of(winner);
         self.tell_late_will(id, &claim);
@@ -216,7 +216,7 @@ impl Handovers {
             // The replicated claims may lack that of a session restored from a replica. The departure task then claims
             // it again.
             if own.0 < u64::MAX && self.arrivals.claim(id).is_none() {
-                self.begin_departure(id);
+                self.begin_session_send(id);
             }
             return;
         }
@@ -225,17 +225,17 @@ impl Handovers {
             let offer = HandoverMessage::Holding { id: id.into(), offer: self.context.number(), claim: own };
             self.context.send(&claim.owner, &offer);
         }
-        self.begin_departure(id);
+        self.begin_session_send(id);
     }
 
     /// Handles that a session has no valid claim any more. The session here has ended if there was a later claim, even
     /// a brief one. Otherwise it needs a new claim, by which other sites find it.
-    pub(super) fn handle_cleared(&self, latest: &Winner) {
+    pub(super) fn handle_claims_cleared(&self, latest: &Winner) {
         let Ok(id) = std::str::from_utf8(latest.entry.key()) else { return };
         let end = Claim::of(latest);
         let is_concerned = |own| end.discards(own) || end.value.adopts || self.context.has_sites();
         if self.context.host.session_claim(id).is_some_and(is_concerned) {
-            self.begin_departure(id);
+            self.begin_session_send(id);
         }
     }
 
@@ -245,7 +245,7 @@ impl Handovers {
     }
 
     /// Begins to hand a session over. Returns `false` if a task already does that.
-    fn begin_departure(&self, id: &str) -> bool {
+    fn begin_session_send(&self, id: &str) -> bool {
         let mut departures = self.departures.lock();
         if departures.contains_key(id) {
             return false;
@@ -307,7 +307,7 @@ impl Handovers {
         match message {
             HandoverMessage::Holding { id, offer, claim } => {
                 let holder = SessionOfferingNode { incarnation_id: from.clone(), offer, claim };
-                if let Some(holder) = self.arrivals.handle_holding(&id, holder) {
+                if let Some(holder) = self.arrivals.handle_session_offer(&id, holder) {
                     self.begin_merge(id, holder);
                 }
             }
@@ -318,7 +318,7 @@ impl Handovers {
                     && self.arrivals.claim(&id).is_none()
                     && !self.departures.lock().contains_key(&id)
                 {
-                    match self.context.replica_of_lost(&id) {
+                    match self.context.session_replica_of_down_node(&id) {
                         Some(replicated) => self.offer_to_owner(&id, replicated.claim),
                         // Answers "no session" only if each replica here with that session came from the asker.
                         // Otherwise this node may soon find the session's node unreachable, and offer the session
@@ -330,13 +330,13 @@ impl Handovers {
                             .iter()
                             .all(|it| it.nodes.contains(from)) =>
                         {
-                            self.fences.answer_nothing(from.clone(), id)
+                            self.fences.answer_session_not_here(from.clone(), id)
                         }
                         None => {}
                     }
                 }
             }
-            HandoverMessage::Nothing { id } => self.arrivals.handle_nothing(&id, from),
+            HandoverMessage::Nothing { id } => self.arrivals.handle_session_not_held(&id, from),
             HandoverMessage::Session { id, offer, step } => match step {
                 SessionOfferMessage::Take { .. }
                 | SessionOfferMessage::ShipAfter { .. }
@@ -358,7 +358,7 @@ impl Handovers {
             HandoverMessage::Adopt { id } => self.adopt(from, &id),
             HandoverMessage::Fence { token } => self.fences.answer_fence(from.clone(), token, None),
             HandoverMessage::Fenced { token, sequence } => {
-                self.fences.handle_fenced(token, PublishFenceReply { sequence, publishes: 0 });
+                self.fences.handle_fence_reply(token, PublishFenceReply { sequence, publishes: 0 });
             }
             HandoverMessage::FenceAfter { token, owner, routes } => {
                 self.fences.answer_fence(
@@ -368,7 +368,7 @@ impl Handovers {
                 );
             }
             HandoverMessage::FencedAfter { token, sequence, publishes, .. } => {
-                self.fences.handle_fenced(token, PublishFenceReply { sequence, publishes });
+                self.fences.handle_fence_reply(token, PublishFenceReply { sequence, publishes });
             }
             HandoverMessage::Unused1
             | HandoverMessage::Unused2
@@ -386,6 +386,6 @@ impl Handovers {
 /// node. This is so if the replica's node cannot be reached. A node that has restarted with the session has the same
 /// claim, and [asks for the replica](super::replicas) itself.
 fn claim_of_replica_to_offer(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
-    let replicated = context.replica_of_lost(id)?;
+    let replicated = context.session_replica_of_down_node(id)?;
     (claim.stamp > replicated.claim && !claim.discards(replicated.claim)).then_some(replicated.claim)
 }

@@ -37,7 +37,7 @@ impl PendingSession {
 
 impl Drop for PendingSession {
     fn drop(&mut self) {
-        self.handovers.forget_arrival(&self.id, Some(self.waiter));
+        self.handovers.forget_unawaited_fetch(&self.id, Some(self.waiter));
     }
 }
 
@@ -96,7 +96,7 @@ impl Handovers {
             (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.replicated(id));
         let holder =
             replicas.into_iter().flatten().find_map(|replicated| replicated.nodes.into_iter().next());
-        let finished = self.begin_arrival(
+        let finished = self.begin_session_fetch(
             id,
             Some(waiter),
             discard,
@@ -134,7 +134,7 @@ impl Handovers {
     /// handover [continues](crate::cluster::host::ReplicaHost::revive).
     pub fn offer_to_owner(&self, id: &str, own: Stamp) {
         if let Some(claim) = self.sets.owner_elsewhere(id)
-            && self.begin_departure(id)
+            && self.begin_session_send(id)
             && !claim.discards(own)
         {
             let offer = self.context.number();

@@ -54,11 +54,11 @@ impl Default for ExpectedStaleSessionTable {
 
 impl ExpectedStaleSessions {
     fn insert(&self, client: &str, now: Instant) {
-        self.insert_due(client, now, now);
+        self.expect_offer_until(client, now, now);
     }
 
     /// Notes a client whose stale session may be offered as late as `due`.
-    pub(super) fn insert_due(&self, client: &str, due: Instant, now: Instant) {
+    pub(super) fn expect_offer_until(&self, client: &str, due: Instant, now: Instant) {
         let mut table = self.0.lock();
         let due = table.clients.peek(client).map_or(due, |former| due.max(*former));
         if !table.clients.insert(client.into(), due, due + STALE_SESSION_OFFER_TIMEOUT, now) {
@@ -82,7 +82,12 @@ impl ExpectedStaleSessions {
 
     /// Removes and returns the clients for which no older session is expected any more. Also returns whether the
     /// expectation for all unlisted clients has just ended. Offers may be late by `slack`.
-    fn take_finished(&self, reaches_all: bool, slack: Duration, now: Instant) -> (Vec<Box<str>>, bool) {
+    fn take_no_longer_expected(
+        &self,
+        reaches_all: bool,
+        slack: Duration,
+        now: Instant,
+    ) -> (Vec<Box<str>>, bool) {
         let mut table = self.0.lock();
         table.together = reaches_all.then(|| table.together.unwrap_or(now));
         if table.together.is_none_or(|since| now < since + STALE_SESSION_OFFER_TIMEOUT + slack) {
@@ -109,7 +114,7 @@ impl Handovers {
     }
 
     /// Returns whether older sessions from other nodes are currently expected for all clients.
-    pub fn expects_any_stale_session(&self) -> bool {
+    pub fn expects_stale_for_all_clients(&self) -> bool {
         self.stale_sessions.0.lock().all_until.is_some()
     }
 
@@ -155,12 +160,12 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
         // The client knows only the stale session, so this node claims that one.
         ClientSessionAwareness::Unknown => {
             let (now, holder) = (clock::now(), Some(holder.incarnation_id.clone()));
-            handovers.begin_arrival(
+            handovers.begin_session_fetch(
                 id,
                 None,
                 false,
                 holder,
-                || handovers.sets.write_next_claim(id, now),
+                || handovers.sets.write_adoption_claim(id, now),
                 now,
             );
             return;
@@ -168,20 +173,20 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
     }
     offer.send_step(SessionOfferMessage::Take { complete: false });
     tracing::debug!(client = id, from = %holder.incarnation_id, "taking a stale session");
-    let received = offer.receive(PUBLISH_WAIT_BEFORE_MERGE + handovers.context.move_timeout()).await;
+    let received = offer.receive(PUBLISH_WAIT_BEFORE_MERGE + handovers.context.session_move_timeout()).await;
     match received.map(|state| handovers.context.host.merge(id, &state)) {
         Ok(Ok(MergedSessionPart::Subscriptions { routed_by })) => {
             // Only the subscriptions were merged. Until all nodes know the new routes, messages still go to the older
             // session, which is offered again.
             handovers.readers.watch(id);
-            handovers.await_routed(routed_by).await;
+            handovers.await_routes_propagated(routed_by).await;
             handovers.put_off_merge(id, holder);
         }
         Ok(Ok(MergedSessionPart::All)) => {
             handovers.readers.watch(id);
             handovers.context.counters.takeovers_merged.inc();
             handovers.context.events.note_move(SessionMoveResult::Merged, id, &holder.incarnation_id.name);
-            handovers.expect_further_offer(id, holder);
+            handovers.keep_merge_state_for_reoffer(id, holder);
             offer.confirm();
         }
         // Another node has taken the session from this holder.
@@ -198,15 +203,17 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
 pub(super) fn tick(handovers: &Handovers, now: Instant) {
     // Older sessions are still expected while any node recovers from a restart, because it offers them during that
     // recovery.
-    let is_returning =
-        handovers.streams.are_held() && handovers.context.has_links() || handovers.sets.has_returning();
+    let is_returning = handovers.streams.are_held() && handovers.context.has_links()
+        || handovers.sets.has_just_restarted_member();
     let is_calm = handovers.context.reaches_all() && !is_returning;
     // A lost offer is repeated after the timeout of a move, which grows with the round trip.
-    let slack =
-        3 * handovers.context.move_timeout().saturating_sub(handovers.context.config.takeover_timeout);
-    let (mut clients, have_all_ended) = handovers.stale_sessions.take_finished(is_calm, slack, now);
+    let slack = 3 * handovers
+        .context
+        .session_move_timeout()
+        .saturating_sub(handovers.context.config.takeover_timeout);
+    let (mut clients, have_all_ended) = handovers.stale_sessions.take_no_longer_expected(is_calm, slack, now);
     if have_all_ended {
-        clients.extend(handovers.context.host.sessions_with_notes());
+        clients.extend(handovers.context.host.sessions_with_merge_state());
     }
     for client in clients {
         let Handovers { merging, confirming, .. } = handovers;
@@ -229,14 +236,14 @@ mod tests {
         let (copies, began) = (ExpectedStaleSessions::default(), Instant::now());
         let after = |secs| began + Duration::from_secs(secs);
         copies.insert("x", after(0));
-        assert!(copies.take_finished(true, Duration::ZERO, after(0)).0.is_empty());
-        assert!(copies.take_finished(false, Duration::ZERO, after(4)).0.is_empty());
-        assert!(copies.take_finished(true, Duration::ZERO, after(6)).0.is_empty());
-        assert!(copies.take_finished(true, Duration::ZERO, after(10)).0.is_empty());
+        assert!(copies.take_no_longer_expected(true, Duration::ZERO, after(0)).0.is_empty());
+        assert!(copies.take_no_longer_expected(false, Duration::ZERO, after(4)).0.is_empty());
+        assert!(copies.take_no_longer_expected(true, Duration::ZERO, after(6)).0.is_empty());
+        assert!(copies.take_no_longer_expected(true, Duration::ZERO, after(10)).0.is_empty());
         copies.insert("y", after(10));
-        assert_eq!(copies.take_finished(true, Duration::ZERO, after(11)).0, ["x".into()]);
-        assert!(copies.take_finished(true, Duration::ZERO, after(14)).0.is_empty());
-        assert_eq!(copies.take_finished(true, Duration::ZERO, after(15)).0, ["y".into()]);
+        assert_eq!(copies.take_no_longer_expected(true, Duration::ZERO, after(11)).0, ["x".into()]);
+        assert!(copies.take_no_longer_expected(true, Duration::ZERO, after(14)).0.is_empty());
+        assert_eq!(copies.take_no_longer_expected(true, Duration::ZERO, after(15)).0, ["y".into()]);
     }
 
     #[test]
@@ -245,9 +252,9 @@ mod tests {
         (0..EXPECTED_STALE_SESSIONS_MAX).for_each(|number| table.insert(&number.to_string(), now));
         assert!(!table.contains("further"));
         table.insert("further", now);
-        assert!(!table.take_finished(true, Duration::ZERO, now).1 && table.contains("further"));
+        assert!(!table.take_no_longer_expected(true, Duration::ZERO, now).1 && table.contains("further"));
         assert!(
-            table.take_finished(true, Duration::ZERO, now + STALE_SESSION_OFFER_TIMEOUT).1
+            table.take_no_longer_expected(true, Duration::ZERO, now + STALE_SESSION_OFFER_TIMEOUT).1
                 && !table.contains("further")
         );
     }

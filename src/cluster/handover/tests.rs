@@ -69,9 +69,13 @@ fn the_claim_decides_what_becomes_of_a_session() {
 /// The node with the session may see only the last of several claims.
 #[test]
 fn a_void_will_stays_void_after_further_claims() {
-    let first = ClaimValue::discarding(Some(&claim("a@h", 3)), Stamp(7), true);
+    let first = ClaimValue::discarding_older_sessions(Some(&claim("a@h", 3)), Stamp(7), true);
     assert_eq!((first.discard_below, first.cancel_wills_below), (Stamp(7), Stamp(7)));
-    let next = ClaimValue::discarding(Some(&Claim { value: first, ..claim("b@h", 9) }), Stamp(8), false);
+    let next = ClaimValue::discarding_older_sessions(
+        Some(&Claim { value: first, ..claim("b@h", 9) }),
+        Stamp(8),
+        false,
+    );
     let next = Claim { value: next, ..claim("b@h", 11) };
     assert!(next.discards(Stamp(3)) && next.cancels_will(Stamp(3)));
     assert!(

@@ -82,7 +82,7 @@ impl RelayedFrameDedupEncoder {
 
     /// Returns the bytes of a write by purpose, for the traffic metrics. `frames` has the last output of `pack`, and
     /// any frames appended to it.
-    pub fn take_content(&mut self, mut frames: &[u8]) -> BytesByPurpose {
+    pub fn take_byte_counts(&mut self, mut frames: &[u8]) -> BytesByPurpose {
         let mut content = std::mem::take(&mut self.encoder.uncounted);
         while let Ok(Some((frame, length))) = LinkFrame::parse(frames) {
             if frame.kind != kind::RECORDS {

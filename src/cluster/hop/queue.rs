@@ -139,7 +139,8 @@ impl HopQueue {
         for is_forward in [false, true] {
             let mut left = bytes;
             while left > 0
-                && let Some(queued) = if is_forward { self.pop(dropped, now) } else { self.pop_other() }
+                && let Some(queued) =
+                    if is_forward { self.pop(dropped, now) } else { self.pop_non_urgent_non_publish() }
             {
                 left = left.saturating_sub(queued.frame.len());
                 taken.push(queued);
@@ -163,7 +164,7 @@ impl HopQueue {
     }
 
     /// Takes the next frame that is neither urgent nor a forwarded publish.
-    pub fn pop_other(&mut self) -> Option<QueuedFrame> {
+    pub fn pop_non_urgent_non_publish(&mut self) -> Option<QueuedFrame> {
         self.others.pop_front().inspect(|queued| self.count_taken(queued))
     }
 

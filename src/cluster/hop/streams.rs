@@ -29,7 +29,7 @@ pub trait HopFrameSource {
 
     /// Returns the next urgent or non-urgent message of the replicated sets, on a hop that does not carry these in
     /// frames.
-    fn poll_sets(&mut self, is_urgent: bool, now: Instant) -> Option<Message>;
+    fn poll_replicated_set_message(&mut self, is_urgent: bool, now: Instant) -> Option<Message>;
 }
 
 /// Builds the writes for a slow hop. It splits long frames, so that urgent frames can overtake them.
@@ -79,7 +79,7 @@ impl HopFrameSource for () {
         false
     }
 
-    fn poll_sets(&mut self, _: bool, _: Instant) -> Option<Message> {
+    fn poll_replicated_set_message(&mut self, _: bool, _: Instant) -> Option<Message> {
         None
     }
 }
@@ -119,7 +119,7 @@ impl SlowHopWriter {
     }
 
     /// Returns the next write: all urgent records, and at most `size` bytes each of publishes and of other records.
-    pub fn poll_part(
+    pub fn poll_next_write(
         &mut self,
         size: HopWriteSize,
         queue: &Mutex<HopQueue>,
@@ -131,7 +131,7 @@ impl SlowHopWriter {
         source.refill(now);
         self.encode_forwards(queue, source, &mut part, now);
         while self.others.out.len() < self.part
-            && let Some(queued) = { queue.lock().pop_other() }
+            && let Some(queued) = { queue.lock().pop_non_urgent_non_publish() }
         {
             part.plain += append_queued_frame(&mut self.others, &queued);
         }
@@ -140,7 +140,7 @@ impl SlowHopWriter {
         source.refill(now);
         self.encode_urgent(queue, source, &mut part, now);
         let most = [&self.others, &self.forwards]
-            .map(|it| if self.holds_long && self.is_long(it) { 0 } else { self.part });
+            .map(|it| if self.holds_long && self.is_writing_long_frame(it) { 0 } else { self.part });
         let streams =
             [(&mut self.urgent, usize::MAX), (&mut self.others, most[0]), (&mut self.forwards, most[1])];
         let [urgent, others, forwards] = streams.map(|(HopRecordEncoder { out, uncounted, .. }, most)| {
@@ -164,11 +164,11 @@ impl SlowHopWriter {
     }
 
     /// Returns whether much of a long frame is still to be written.
-    pub fn has_long(&self) -> bool {
-        self.is_long(&self.others) || self.is_long(&self.forwards)
+    pub fn has_long_frame_pending(&self) -> bool {
+        self.is_writing_long_frame(&self.others) || self.is_writing_long_frame(&self.forwards)
     }
 
-    fn is_long(&self, stream: &HopRecordEncoder) -> bool {
+    fn is_writing_long_frame(&self, stream: &HopRecordEncoder) -> bool {
         stream.out.len() > LONG_FRAME_THRESHOLD_BYTES.max(2 * self.part)
     }
 
@@ -180,7 +180,7 @@ impl SlowHopWriter {
         now: Instant,
     ) {
         while self.forwards.out.len() < self.part {
-            if self.frames_owed == 0 && self.encode_sets(source, part, now) {
+            if self.frames_owed == 0 && self.encode_next_set_message(source, part, now) {
                 continue;
             }
             let next = queue.lock().pop(&mut part.dropped, now);
@@ -189,16 +189,22 @@ impl SlowHopWriter {
                     self.frames_owed = self.frames_owed.saturating_sub(queued.frame.len());
                     part.plain += append_queued_frame(&mut self.forwards, &queued);
                 }
-                None if source.refill(now) || self.encode_sets(source, part, now) => {}
+                None if source.refill(now) || self.encode_next_set_message(source, part, now) => {}
                 None => break,
             }
         }
     }
 
     /// Encodes the next non-urgent message of the replicated sets. Returns whether there was one.
-    fn encode_sets(&mut self, source: &mut dyn HopFrameSource, part: &mut HopWrite, now: Instant) -> bool {
-        let bytes =
-            source.poll_sets(false, now).map(|it| self.forwards.encode_control(WanControl::Gossip(it)));
+    fn encode_next_set_message(
+        &mut self,
+        source: &mut dyn HopFrameSource,
+        part: &mut HopWrite,
+        now: Instant,
+    ) -> bool {
+        let bytes = source
+            .poll_replicated_set_message(false, now)
+            .map(|it| self.forwards.encode_control(WanControl::Gossip(it)));
         part.plain += bytes.unwrap_or_default();
         self.frames_owed = bytes.unwrap_or(self.part);
         bytes.is_some()
@@ -211,7 +217,7 @@ impl SlowHopWriter {
         part: &mut HopWrite,
         now: Instant,
     ) {
-        while let Some(message) = source.poll_sets(true, now) {
+        while let Some(message) = source.poll_replicated_set_message(true, now) {
             part.plain += self.urgent.encode_control(WanControl::Gossip(message));
         }
         let micros = now.saturating_duration_since(self.started).as_micros() as u64;

@@ -92,8 +92,9 @@ fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_orde
     let mut read = Vec::new();
     for frames in [&forwards[..], &urgent].into_iter().chain([&[][..]; 60]) {
         queue.lock().push(&way(1, 1), frames, now);
-        let part =
-            writer.poll_part(HopWriteSize::FIRST, &queue, &mut (), now + Duration::from_secs(60)).unwrap();
+        let part = writer
+            .poll_next_write(HopWriteSize::FIRST, &queue, &mut (), now + Duration::from_secs(60))
+            .unwrap();
         let note = |decoded: HopDecoderOutput<'_>| {
             let HopDecoderOutput::Frames(_, frames) = decoded else { return Err(MalformedWanFrame) };
             read.extend_from_slice(frames);

@@ -65,7 +65,7 @@ pub trait RouteHost {
     fn is_routed(&self, topic: &str, peer: PeerIndex) -> bool;
 
     /// Returns the members that the group has on this node.
-    fn own_members(&self, share: &SubscriptionFilter) -> GroupMemberCount;
+    fn local_group_members(&self, share: &SubscriptionFilter) -> GroupMemberCount;
 }
 
 /// Receives changes of the replicated data other than routes: retained messages, access decisions and exclusive
@@ -75,17 +75,17 @@ pub trait ReplicatedDataHost {
     fn show_retained(&self, entry: &Entry, source: RetainedSource, time: HybridTime);
 
     /// Notes that a topic has no retained message any more. `stamp` is the stamp of the removal, if it is known.
-    fn hide_retained(&self, key: &[u8], stamp: Option<Stamp>);
+    fn handle_retained_removed(&self, key: &[u8], stamp: Option<Stamp>);
 
     /// Notes the current value of a key in the set of operators' decisions about clients. Called while the replicated
-    /// sets are locked, and so is [`ReplicatedDataHost::hide_access`].
-    fn show_access(&self, entry: &Entry);
+    /// sets are locked, and so is [`ReplicatedDataHost::handle_access_removed`].
+    fn handle_access_entry(&self, entry: &Entry);
 
     /// Notes that a key of the set of operators' decisions has no value any more.
-    fn hide_access(&self, key: &[u8]);
+    fn handle_access_removed(&self, key: &[u8]);
 
     /// Sets whether this node has yet to receive the operators' decisions about clients from the cluster that it joins.
-    fn set_lacks_access(&self, lacks_access: bool);
+    fn set_awaits_access_data(&self, lacks_access: bool);
 
     /// Notes that a client of another node has taken over an exclusive subscription of a client here. Called while the
     /// replicated sets are locked.
@@ -110,7 +110,7 @@ pub trait ForwardHost {
     fn handle_rebalance(&self, from: &IncarnationId, rebalance: GroupRebalanceMessage, now: Instant);
 
     /// Wakes publishers that waited for missing routes. The routes have arrived, or the wait has timed out.
-    fn handle_caught_up(&self);
+    fn handle_route_wait_ended(&self);
 
     /// Returns the number of QoS 1 and 2 publishes that clients have sent since the start.
     fn received_publishes(&self) -> u64;
@@ -144,14 +144,14 @@ pub trait SessionHost {
     fn client_awareness(&self, id: &str) -> ClientSessionAwareness;
 
     /// Returns whether the session on this node has begun after this claim, and no other one was merged into it.
-    fn has_begun_without(&self, id: &str, claim: Stamp) -> bool;
+    fn is_unmerged_and_newer_than(&self, id: &str, claim: Stamp) -> bool;
 
     /// Adds the messages of a stale session that the client may not have to the session here. If the stale session has
     /// further subscriptions, these are added first.
     fn merge(&self, id: &str, state: &[u8]) -> Result<MergedSessionPart, MalformedSession>;
 
     /// Returns the clients whose sessions are fully in memory, and keep information for a merge with an older session.
-    fn sessions_with_notes(&self) -> Vec<Box<str>>;
+    fn sessions_with_merge_state(&self) -> Vec<Box<str>>;
 
     /// Notes that no other node has a stale session of the client. Nothing will be merged any more.
     fn expects_no_stale_session(&self, id: &str);
@@ -237,7 +237,7 @@ pub trait DepartingSessionHandle: Send + Sync {
     fn behind(&self) -> BTreeSet<u64>;
 
     /// Returns whether none of the client's publishes still waits for other nodes.
-    fn is_acknowledged(&self) -> bool;
+    fn are_publishes_confirmed(&self) -> bool;
 
     /// Returns the stamp of the claim with which this node has the session.
     fn claim(&self) -> u64;
@@ -262,7 +262,7 @@ pub trait DepartingSessionHandle: Send + Sync {
 /// A session that is moving to this node. If this is dropped, the session is not expected any more.
 pub trait ArrivingSessionHandle: Send {
     /// Returns the sequence number of the last route change that the session's subscriptions have caused.
-    fn routed_by(&self) -> u64;
+    fn last_route_sequence(&self) -> u64;
 
     /// Returns whether the client may not know of the session. The client has not subscribed in it either, so it
     /// accepts any other session as its own.
@@ -315,7 +315,7 @@ pub trait InboundForwardHandler: Send {
 
     /// Begins to track the clients that cannot take their messages at once. Called when the messages up to `finish` are
     /// a burst of delayed forwards.
-    fn expect_late(&mut self);
+    fn begin_delayed_burst(&mut self);
 
     /// Returns how many messages wait for the clients that could not keep up with a burst of delayed forwards. A client
     /// is no longer tracked once no message waits for it.
@@ -364,7 +364,7 @@ pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
 /// Identifies a retained message that was written to the replicated set of retained messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RetainedWrite {
-    /// The number to wait for with [`Sets::when_retained`](super::sets::ReplicatedSets::when_retained).
+    /// The number to wait for with [`Sets::confirm_when_retained_replicated`](super::sets::ReplicatedSets::confirm_when_retained_replicated).
     pub sequence: u64,
     /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
     pub stamp: Stamp,
@@ -372,7 +372,7 @@ pub struct RetainedWrite {
 
 impl HybridTime {
     /// Returns the current time, with `stamp_ms` raised to `stamp` if that comes from a clock that is ahead.
-    pub fn with_stamp(stamp: Stamp, now: Instant) -> HybridTime {
+    pub fn now_at_least(stamp: Stamp, now: Instant) -> HybridTime {
         HybridTime { now, stamp_ms: clock::cluster_ms().max(stamp.ms()) }
     }
 }

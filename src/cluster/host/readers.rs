@@ -37,7 +37,7 @@ pub trait CatchUpHost {
 
     /// Gives a session its messages from a reply. Returns its progress, and notices for the former owners whose streams
     /// it no longer needs.
-    fn take_reply(
+    fn apply_catch_up_reply(
         &self,
         id: &str,
         step: &CatchUpReply<'_>,

@@ -32,7 +32,7 @@ pub trait ReplicaHost {
     ///
     /// # Errors
     /// The changes are malformed. `Ok(false)` says that the replica is not intact any more.
-    fn take_replica(
+    fn store_replica_batch(
         &self,
         of: &IncarnationId,
         series: u64,
@@ -49,7 +49,7 @@ pub trait ReplicaHost {
     fn replicas(&self) -> Vec<ReplicaSummary>;
 
     /// Applies `change` to the metadata of a replica.
-    fn change_replica(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata));
+    fn update_replica_head(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata));
 
     /// Notes that a replica's node has fallen silent while this process was suspended, so the replica may lack its last
     /// changes.
@@ -83,7 +83,7 @@ pub trait ReplicaHost {
     /// Returns how far the sessions of a replica were in the streams of other nodes.
     fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, SessionStreamPosition>;
     /// Drops a client's session from a replica.
-    fn forget_replicated(&self, replica: ReplicaId, client: &str);
+    fn drop_replicated_session(&self, replica: ReplicaId, client: &str);
 
     /// Returns which state on a restarted node's disk is outdated by a replica. `last` is the incarnation and the
     /// number of the last batch on that disk.
@@ -117,7 +117,7 @@ pub trait ReplicaHost {
 
     /// Drops the contents of a replica, and the replicas that were passed on with it. What the replica's node has yet
     /// to be told, such as published wills, is kept.
-    fn retire_replica(&self, replica: ReplicaId);
+    fn drop_replica_contents(&self, replica: ReplicaId);
 
     /// Drops a replica entirely, and the replicas that were passed on with it.
     fn forget_replica(&self, replica: ReplicaId);
@@ -126,10 +126,10 @@ pub trait ReplicaHost {
     fn restored_batches(&self) -> Vec<(IncarnationId, u64)>;
 
     /// Returns the signal with which the broker and the cluster wake their periodic work.
-    fn activity(&self) -> Arc<PeriodicWorkSignal>;
+    fn activity_signal(&self) -> Arc<PeriodicWorkSignal>;
 
     /// Asks the saver to save this node's changes soon. Saving also makes the node look for a keeper.
-    fn want_batch(&self);
+    fn request_save(&self);
 
     /// Drops the will of a client's connection, because another node has published it. See
     /// [`late_wills`](crate::cluster::handover).
@@ -137,17 +137,17 @@ pub trait ReplicaHost {
 
     /// Like [`ReplicaHost::end_will`], for all connections up to this claim whose wills have at most this delay. Those with persistent
     /// sessions count only with `of_persistent`.
-    fn end_wills(&self, claim: Stamp, delay: Duration, of_persistent: bool);
+    fn drop_wills_up_to(&self, claim: Stamp, delay: Duration, of_persistent: bool);
 
     /// Like [`ReplicaHost::end_will`], for each connection whose will has since become the retained message of its topic.
-    fn end_retained_wills(&self, now: std::time::Instant);
+    fn drop_wills_already_retained(&self, now: std::time::Instant);
 
     /// Drops the wills without a session that this node has found on its disk, because another node publishes them.
     fn drop_restored_wills(&self);
 
     /// Drops the delayed messages up to this number, because another node has taken them. With `only_restored`, the
     /// numbers are those of an earlier incarnation.
-    fn drop_delayed(&self, through: u64, only_restored: bool);
+    fn drop_delayed_messages(&self, through: u64, only_restored: bool);
 
     /// Drops the messages for shared subscriptions that this node has found on its disk, as far as these live origins
     /// have given them to other members.

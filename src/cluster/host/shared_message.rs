@@ -63,7 +63,7 @@ impl GroupBacklogEntry {
 
     /// Takes the handle to the message's entry on disk, if any. Returns a function that makes receipts, each of which
     /// keeps the entry until another node has the message.
-    pub fn take_receipts(&mut self) -> impl Fn() -> Option<Receipt> + use<> {
+    pub fn take_receipt_factory(&mut self) -> impl Fn() -> Option<Receipt> + use<> {
         let place = self.on_disk.take();
         move || Some(Receipt { to: place.clone()?, slot: 0 })
     }
@@ -90,7 +90,7 @@ impl BacklogEntry for GroupBacklogEntry {
         false
     }
 
-    fn sealable(&self) -> Option<&Arc<Message>> {
+    fn message_for_block(&self) -> Option<&Arc<Message>> {
         Some(&self.message)
     }
 

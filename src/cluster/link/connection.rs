@@ -28,7 +28,7 @@ pub enum TransportHandle {
 
 impl From<SocketStream> for UnauthenticatedConnection {
     fn from(stream: SocketStream) -> UnauthenticatedConnection {
-        stream.repeat_evenly();
+        stream.use_linear_retransmit_timeouts();
         let carrier = TransportHandle::Tcp(stream.control());
         UnauthenticatedConnection { stream: join(Box::new(stream.reader), Box::new(stream.writer)), carrier }
     }
@@ -74,7 +74,7 @@ impl TransportHandle {
         match self {
             TransportHandle::Tcp(socket) if is_wan_link => drop(socket.use_bbr()),
             TransportHandle::Tcp(_) => {}
-            TransportHandle::Quic(connection) => connection.trust(),
+            TransportHandle::Quic(connection) => connection.raise_receive_window(),
         }
     }
 

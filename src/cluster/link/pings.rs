@@ -105,7 +105,7 @@ impl LinkPingState {
 
     /// Restarts the wait for a ping's answer, because the peer's transport has acknowledged packets: the answer may be
     /// stuck behind a lost packet. This extends the wait only up to `CLOSE_SILENT_LINK_AFTER`.
-    pub fn handle_acknowledged(&mut self, now: Instant) {
+    pub fn handle_transport_ack(&mut self, now: Instant) {
         if self.asked.is_some_and(|at| now < at + CLOSE_SILENT_LINK_AFTER) {
             self.handle_progress(now);
         }
@@ -163,7 +163,7 @@ impl LinkPingState {
     }
 
     /// Brings the next timeout forward if a write needs an earlier one. Returns whether it did.
-    pub fn poll_earlier(&mut self) -> bool {
+    pub fn poll_earlier_timeout(&mut self) -> bool {
         let due =
             self.asked.map(|at| at + self.ping_after()).filter(|due| (self.written..self.due).contains(due));
         due.inspect(|due| self.due = *due).is_some()
@@ -176,7 +176,7 @@ impl LinkPingState {
 
     /// Returns whether the link is silent, or was so lately. The bytes that end a silence may be old: a kernel goes on
     /// sending for a process that has died.
-    pub fn was_silent(&self, now: Instant) -> bool {
+    pub fn was_recently_silent(&self, now: Instant) -> bool {
         self.is_silent || self.recovered.is_some_and(|at| now < at + CLOSE_SILENT_LINK_AFTER)
     }
 
@@ -186,7 +186,7 @@ impl LinkPingState {
     }
 
     /// Returns how long the writer may wait for the peer to read.
-    pub fn write_patience(&self) -> Duration {
+    pub fn blocked_write_timeout(&self) -> Duration {
         CLOSE_SILENT_LINK_AFTER + 100 * self.network.delay
     }
 
@@ -217,7 +217,7 @@ mod tests {
         pings.handle_read(false, start);
         pings.handle_timeout(IDLE, Duration::ZERO, start);
         assert_eq!(pings.poll_timeout(), start + IDLE);
-        assert!(!pings.handle_write(true, false, start) && pings.poll_earlier());
+        assert!(!pings.handle_write(true, false, start) && pings.poll_earlier_timeout());
         pings
     }
 
@@ -248,7 +248,10 @@ mod tests {
         let pings = &mut after_question(ms(0), Instant::now());
         let now = run_until(pings, PingVerdict::Silent);
         pings.handle_read(false, now);
-        assert_eq!([now, now + CLOSE_SILENT_LINK_AFTER].map(|at| pings.was_silent(at)), [true, false]);
+        assert_eq!(
+            [now, now + CLOSE_SILENT_LINK_AFTER].map(|at| pings.was_recently_silent(at)),
+            [true, false]
+        );
     }
 
     #[test]

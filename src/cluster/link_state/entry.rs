@@ -114,7 +114,7 @@ impl PublishedLinkQuality {
 
 impl PathDelay {
     /// Returns whether the path was congested lately, or has so long a round trip that its bandwidth may be low.
-    pub fn may_be_thin(self) -> bool {
+    pub fn may_have_low_bandwidth(self) -> bool {
         self.is_thin || self.round_trip >= super::loss::FAST
     }
 

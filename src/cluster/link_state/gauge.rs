@@ -107,7 +107,7 @@ impl LinkQualityGauge {
     ) -> Option<PublishedLinkQuality> {
         let Some(reading) = reading else {
             if self.link.take().is_some() {
-                self.damper.review(LinkGrade::Silent, now);
+                self.damper.damp_grade(LinkGrade::Silent, now);
             }
             return None;
         };
@@ -132,12 +132,17 @@ impl LinkQualityGauge {
             .link
             .take()
             .filter(|link| link.id == reading.id)
-            .unwrap_or_else(|| self.begin(&reading, now));
+            .unwrap_or_else(|| self.begin_measuring_connection(&reading, now));
         self.check_answers(&mut link, &reading, now);
         if now >= link.counted + SAMPLE_ROUND_TRIP_EVERY / 2 {
-            self.count_packets(&mut link, &reading, former.is_strained() || self.network.is_strained(), now);
+            self.count_packets(
+                &mut link,
+                &reading,
+                former.is_network_congested() || self.network.is_network_congested(),
+                now,
+            );
         }
-        let measured = match self.loss.certain_share(self.network) {
+        let measured = match self.loss.significant_loss_rate(self.network) {
             _ if link.silent_since.is_some() => LinkGrade::Silent,
             // The grade stays mild on a congested network, which a detour through another node would cross twice.
             0.05..0.45 if self.network.is_thin => LinkGrade::Lossy,
@@ -154,7 +159,7 @@ impl LinkQualityGauge {
         };
         self.link = Some(link);
         let (grade, round_trip_ms) =
-            (self.damper.review(measured, now), self.round_trips.published_ms(network));
+            (self.damper.damp_grade(measured, now), self.round_trips.published_ms(network));
         Some(PublishedLinkQuality { id: reading.id as u32, grade, round_trip_ms })
     }
 
@@ -174,23 +179,23 @@ impl LinkQualityGauge {
     }
 
     /// Returns the extra time to wait for the answer to a ping, from the slowest recent answers and the packet loss.
-    pub fn slack(&self) -> Duration {
+    pub fn extra_ping_timeout(&self) -> Duration {
         let for_loss = PING_EXTRA_TIMEOUT_MAX
             .mul_f64(self.loss_at_answer.share().max(self.network.loss) / POOR_LINK_LOSS_THRESHOLD);
         (2 * self.round_trips.longest()).max(for_loss).min(PING_EXTRA_TIMEOUT_MAX)
     }
 
     /// Returns whether the addresses of either end have changed since the last reading.
-    pub fn has_moved(&self, moved: Option<Instant>) -> bool {
+    pub fn have_addresses_changed(&self, moved: Option<Instant>) -> bool {
         self.moved != moved
     }
 
     /// Returns whether the link needs pings even while idle. A link that paths avoid could otherwise never show that it
     /// has recovered.
-    pub fn needs_samples(&self, is_avoided: bool) -> bool {
+    pub fn needs_idle_pings(&self, is_avoided: bool) -> bool {
         let is_recovering = is_avoided || self.damper.grade == LinkGrade::Shaky;
         !self.round_trips.is_measured() && !self.network.is_thin
-            || is_recovering && !self.network.is_strained()
+            || is_recovering && !self.network.is_network_congested()
             || self.loss.is_doubtful(self.network)
     }
 
@@ -206,7 +211,11 @@ impl LinkQualityGauge {
         self.loss_at_answer.mark_lossy(now + 4 * CLEAR_LOSSY_MARK_AFTER);
     }
 
-    fn begin(&mut self, reading: &LinkMeasurements<'_>, now: Instant) -> ConnectionMeasurements {
+    fn begin_measuring_connection(
+        &mut self,
+        reading: &LinkMeasurements<'_>,
+        now: Instant,
+    ) -> ConnectionMeasurements {
         // Adopt the transport of the new link. The peer may have chosen it for losses that this node has not seen, or
         // may have seen them end a moment earlier.
         match reading.transport {
@@ -272,7 +281,7 @@ impl LinkQualityGauge {
 
 impl GradeFlapDamper {
     /// Handles the measured grade, and returns the one to publish.
-    fn review(&mut self, measured: LinkGrade, now: Instant) -> LinkGrade {
+    fn damp_grade(&mut self, measured: LinkGrade, now: Instant) -> LinkGrade {
         if measured >= self.grade {
             if measured > self.grade {
                 let is_forgiven =

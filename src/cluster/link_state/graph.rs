@@ -39,7 +39,7 @@ impl LinkStateGraph {
 
     /// Returns whether all nodes have direct links to each other, and prefer them to any detour. Then paths are the
     /// same with this node's `published` links as with its current ones (`own`), so no update is needed.
-    pub fn is_flat(&self, own: &LinkEntries, published: &LinkEntries, is_slow: bool) -> bool {
+    pub fn are_all_paths_direct(&self, own: &LinkEntries, published: &LinkEntries, is_slow: bool) -> bool {
         let others = Vec::from_iter(own.keys().filter_map(|end| Some(&self.0.get(end)?.1)));
         let costs = || {
             others

@@ -74,7 +74,7 @@ impl PacketLossMeter {
     }
 
     /// Returns the share of lost packets. On a slow network, the part that chance explains is left out.
-    pub fn certain_share(&self, network: NetworkConditions) -> f64 {
+    pub fn significant_loss_rate(&self, network: NetworkConditions) -> f64 {
         let chance = if network.shortest() <= FAST { 0.0 } else { 1.5 * self.lost.sqrt() };
         PacketLossMeter { lost: (self.lost - chance).max(0.0), ..*self }.share()
     }

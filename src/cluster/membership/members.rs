@@ -85,7 +85,7 @@ pub struct MemberInfo {
 
 impl MemberInfo {
     /// Returns how the member has ended, assuming that it has. A recently closed link counts as a crash.
-    fn end(&self, now: Instant) -> IncarnationEnd {
+    fn presumed_end(&self, now: Instant) -> IncarnationEnd {
         self.end.max(if self.closed_at.is_some_and(|at| now < at + CRASH_DETECTED_WITHIN) {
             IncarnationEnd::Crashed
         } else {
@@ -122,13 +122,13 @@ impl MemberTable {
 
     /// Returns `false` if all members have [room for backlogs](MemberInfo::is_full). It takes no lock.
     #[inline]
-    pub fn may_be_full(&self) -> bool {
+    pub fn may_have_full_member(&self) -> bool {
         self.may_be_full.load(Ordering::Relaxed)
     }
 
     /// Returns whether the node with this name has [no room for backlogs](MemberInfo::is_full).
     pub fn is_full(&self, name: &NodeName) -> bool {
-        self.may_be_full()
+        self.may_have_full_member()
             && self.known.lock().iter().any(|(incarnation_id, it)| it.is_full && incarnation_id.name == *name)
     }
 
@@ -221,14 +221,14 @@ impl MemberTable {
             end: match before {
                 _ if text(STOPS_WITHOUT_BACKLOG_KEY).is_some() => IncarnationEnd::Empty,
                 _ if status(observation) == Status::Stopped => IncarnationEnd::Stopped,
-                Some(before) if observation.liveness != Liveness::Alive => before.end(clock::now()),
+                Some(before) if observation.liveness != Liveness::Alive => before.presumed_end(clock::now()),
                 _ => IncarnationEnd::Silent,
             },
             closed_at: before.and_then(|known| known.closed_at),
             predecessor: before.and_then(|known| known.predecessor),
             clock_skew_ms: before.and_then(|known| known.clock_skew_ms),
         };
-        let may_change = member.is_full || self.may_be_full();
+        let may_change = member.is_full || self.may_have_full_member();
         known.insert(observation.replica.clone(), member);
         if may_change {
             self.may_be_full.store(known.values().any(|member| member.is_full), Ordering::Relaxed);
@@ -236,7 +236,7 @@ impl MemberTable {
     }
 
     /// Notes that the other end has closed a link that worked until then.
-    pub fn note_closed(&self, incarnation_id: &IncarnationId, now: Instant) {
+    pub fn note_link_closed_by_peer(&self, incarnation_id: &IncarnationId, now: Instant) {
         self.known.lock().get_mut(incarnation_id).into_iter().for_each(|member| member.closed_at = Some(now));
     }
 
@@ -248,7 +248,7 @@ impl MemberTable {
     }
 
     /// Returns pairs of an origin and its heir: a member that sends the origin's undelivered messages in its place.
-    pub fn heirs(&self) -> Vec<(IncarnationId, IncarnationId)> {
+    pub fn origins_and_heirs(&self) -> Vec<(IncarnationId, IncarnationId)> {
         let known = self.known.lock();
         let heirs =
             known.iter().flat_map(|(heir, member)| member.heir_of.iter().map(move |origin| (origin, heir)));
@@ -262,7 +262,7 @@ impl MemberTable {
         if let Some((_, next)) =
             known.range_mut(incarnation_id..).next().filter(|(next, _)| next.name == incarnation_id.name)
         {
-            next.predecessor = Some((incarnation_id.incarnation, ended.end(clock::now())));
+            next.predecessor = Some((incarnation_id.incarnation, ended.presumed_end(clock::now())));
         }
     }
 
@@ -273,7 +273,7 @@ impl MemberTable {
         let ends =
             known.range(start..).take_while(|(it, _)| it.name == start.name).filter_map(|(it, member)| {
                 match it == start {
-                    true => Some(member.end(now)),
+                    true => Some(member.presumed_end(now)),
                     false => {
                         member.predecessor.filter(|(of, _)| *of == start.incarnation).map(|(_, end)| end)
                     }

@@ -42,7 +42,7 @@ impl NewMembersAndGroups {
     }
 
     /// Notes groups that the node has known before its start, or that have members here.
-    pub fn note_groups<'a>(&self, groups: impl IntoIterator<Item = &'a SubscriptionFilter>) {
+    pub fn note_known_groups<'a>(&self, groups: impl IntoIterator<Item = &'a SubscriptionFilter>) {
         if let Some(expected) = &mut *self.0.lock() {
             expected.groups.extend(groups.into_iter().cloned());
         }
@@ -103,7 +103,7 @@ impl NewMembersAndGroups {
     }
 
     /// Notes that a newly discovered member's routes have arrived, so that it gets only matching publishes from now on.
-    pub fn note_routed(&self, name: &NodeName) {
+    pub fn note_routes_arrived(&self, name: &NodeName) {
         self.0.lock().iter_mut().for_each(|it| it.unrouted.retain(|other| other.name() != name));
     }
 }

@@ -7,7 +7,7 @@
 //! | [`Peer::answers`] | there is a path to this incarnation, and no link on it is silent |
 //! | [`Peer::is_reachable`] | there is a path to any incarnation, and the node counts as alive |
 //! | [`Peer::is_reachable_as`] | there is a path to this incarnation, and the node counts as alive |
-//! | [`Peer::is_reached`] | `is_reachable` held a moment ago; this takes no lock |
+//! | [`Peer::was_just_reachable`] | `is_reachable` held a moment ago; this takes no lock |
 
 mod far;
 mod letters;
@@ -190,7 +190,7 @@ impl Peer {
     }
 
     /// Returns whether any incarnation of the peer could be reached just now.
-    pub fn is_reached(&self) -> bool {
+    pub fn was_just_reachable(&self) -> bool {
         self.reached.load(Ordering::Relaxed) != 0
     }
 
@@ -217,7 +217,7 @@ impl Peer {
         if routed.is_some() {
             self.counters.relayed.inc();
         }
-        state.wake();
+        state.wake_path_writer();
         self.counters.sent.inc();
     }
 
@@ -238,12 +238,12 @@ impl Peer {
         state.stream.push(publication, message, shares, receipt, now);
         self.activity.note();
         if !reachable || !self.is_awaited() {
-            state.stream.confirm_last(done);
+            state.stream.unblock_last_publisher(done);
         }
         // While the peer is reachable, publishers are slowed down before messages for it are dropped.
         if let dropped @ 1.. = state.stream.trim(reachable, done) {
             self.counters.dropped_overflow.inc_by(dropped);
-            state.stream.note_loss(LossReason::Limit, self.name.as_str());
+            state.stream.report_dropped_as_lost(LossReason::Limit, self.name.as_str());
         }
         if !reachable {
             state.stream.page(false, now);
@@ -279,7 +279,7 @@ impl Peer {
             return self.counters.dropped_link_full.inc();
         }
         append(queue);
-        state.wake();
+        state.wake_path_writer();
     }
 
     /// Takes the waiting frames for the writer of `link`, and leaves an empty buffer. Returns `false` if the link has
@@ -307,10 +307,10 @@ impl Peer {
         if stays_routed {
             return;
         }
-        state.leave_route(now);
+        state.leave_relay_path(now);
         state.stream.handle_link_up(received, now, done);
         state.alive = true;
-        self.note_reached(&state);
+        self.update_reachable_incarnation(&state);
         if let Some(link) = &state.link {
             let incarnation_id = link.incarnation_id.clone();
             state.share_reports.handle_link_up(&incarnation_id);
@@ -319,23 +319,23 @@ impl Peer {
     }
 
     /// Handles the end of a link. Returns `true` if it was the current one. In this case, [review the
-    /// route](Peer::review_route), and if there is none, [answer the waiting publishers](Peer::confirm_unreachable).
+    /// route](Peer::update_relay_path), and if there is none, [answer the waiting publishers](Peer::confirm_publishes_if_unreachable).
     pub fn handle_link_down(&self, link: u64) -> bool {
         let mut state = self.state.lock();
         if state.link.as_ref().is_none_or(|current| current.id != link) {
             return false;
         }
         state.link = None;
-        self.note_reached(&state);
+        self.update_reachable_incarnation(&state);
         state.queue = Vec::new();
         true
     }
 
     /// Answers the waiting publishers if the peer cannot be reached. The messages in the buffer are safe on this node.
-    pub fn confirm_unreachable(&self, now: Instant) {
+    pub fn confirm_publishes_if_unreachable(&self, now: Instant) {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
         if !state.is_reachable() {
-            state.stream.confirm_receipts(now, Duration::ZERO, &mut done);
+            state.stream.confirm_overdue_receipts(now, Duration::ZERO, &mut done);
         }
         drop(state);
         confirm_all(done, now);
@@ -345,9 +345,9 @@ impl Peer {
     pub fn handle_liveness(&self, alive: bool, now: Instant, done: &mut Vec<Receipt>) {
         let mut state = self.state.lock();
         state.alive = alive;
-        self.note_reached(&state);
+        self.update_reachable_incarnation(&state);
         if !alive {
-            state.stream.confirm_receipts(now, Duration::ZERO, done);
+            state.stream.confirm_overdue_receipts(now, Duration::ZERO, done);
         }
     }
 
@@ -365,7 +365,7 @@ impl Peer {
             return;
         }
         if ack.is_pinned {
-            state.stream.handle_pinned(ack.sequence, &mut done);
+            state.stream.handle_received_not_durable(ack.sequence, &mut done);
         }
         let acked = state.stream.handle_ack(ack.sequence, ack.released, now, &mut done);
         if acked > 0 {
@@ -380,11 +380,11 @@ impl Peer {
     /// Returns when [`Peer::unneeded_origins_after_round`] has work, unless the peer gets or acknowledges a message before.
     pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let state = self.state.lock();
-        let keeps_any = state.stream.last_to_send() > 0 || state.letters.waiting_since().is_some();
+        let keeps_any = state.stream.newest_kept_position() > 0 || state.letters.waiting_since().is_some();
         earliest([
             state.stream.is_busy(state.is_reachable()).then(|| next_busy_tick(now)),
             keeps_any.then(|| next_waiting_tick(now)),
-            state.next_question().map(|(due, _)| due),
+            state.next_position_query().map(|(due, _)| due),
         ])
     }
 
@@ -398,7 +398,7 @@ impl Peer {
         let patience = patience + 2 * state.stream.delay().total();
         state.letters.expire(now);
         if state.routed.is_some() {
-            state.ask_if_silent(now);
+            state.query_position_if_silent(now);
             // The stream may have been held back to keep in step with the other streams to the peer's site.
             self.fill(&mut state, now);
         }
@@ -406,13 +406,13 @@ impl Peer {
         let is_blocked = state.stream.is_blocked();
         if (late || is_blocked) && !state.stream.is_full() {
             let patience = if is_blocked { patience.min(BLOCKED_STREAM_PUBLISH_WAIT_MAX) } else { patience };
-            state.stream.confirm_receipts(now, patience, &mut done);
+            state.stream.confirm_overdue_receipts(now, patience, &mut done);
         }
         let reachable = state.is_reachable();
         let aged = state.stream.tidy(reachable, now, &mut done);
-        state.stream.review_accepted(reachable, now);
+        state.stream.mark_accepted_to_save_if_due(reachable, now);
         state.stream.page(reachable, now);
-        state.stream.note_loss(LossReason::Abandoned, self.name.as_str());
+        state.stream.report_dropped_as_lost(LossReason::Abandoned, self.name.as_str());
         let expired = state.stream.take_expired();
         drop(state);
         self.counters.dropped_age.inc_by(aged);
@@ -442,7 +442,7 @@ impl Peer {
     }
 
     /// Sets the filter that decides which messages of the stream are sent to the peer.
-    pub(in crate::cluster) fn set_sieve(&self, sieve: UnroutedForwardFilter, now: Instant) {
+    pub(in crate::cluster) fn set_forward_filter(&self, sieve: UnroutedForwardFilter, now: Instant) {
         let mut state = self.state.lock();
         state.stream.sieve = sieve;
         self.fill(&mut state, now);
@@ -465,7 +465,7 @@ impl Peer {
         let mut state = self.state.lock();
         self.counters.dropped_overflow.inc_by(state.share_reports.push(incarnation_id, copy, outcome));
         self.activity.note();
-        state.wake();
+        state.wake_path_writer();
     }
 
     /// Handles that the peer has received reports on shared messages.
@@ -476,7 +476,7 @@ impl Peer {
         self.fill(&mut state, now);
     }
 
-    fn note_reached(&self, state: &PeerState) {
+    fn update_reachable_incarnation(&self, state: &PeerState) {
         let incarnation_id = state.destination().filter(|_| state.is_reachable());
         let reached = incarnation_id.map_or(0, |incarnation_id| incarnation_id.incarnation.0);
         if self.reached.swap(reached, Ordering::AcqRel) != reached {
@@ -498,7 +498,7 @@ impl Peer {
 
     /// Returns the number of forwards to the peer so far, including those that found no link.
     pub fn forwards(&self) -> u64 {
-        self.counters.sent.get() + self.counters.dropped_no_link.get() + self.last_forward()
+        self.counters.sent.get() + self.counters.dropped_no_link.get() + self.last_forward_sequence()
     }
 
     /// Returns the round trip of the path to the peer, including the time for retransmissions.
@@ -507,12 +507,12 @@ impl Peer {
     }
 
     /// Returns the number of the last forward in the stream.
-    pub fn last_forward(&self) -> u64 {
+    pub fn last_forward_sequence(&self) -> u64 {
         self.state.lock().stream.last()
     }
 
     /// Returns whether everything for the peer is written and acknowledged.
-    pub fn is_drained(&self) -> bool {
+    pub fn is_all_sent_and_acked(&self) -> bool {
         let state = self.state.lock();
         let is_written = state.routed.as_ref().is_none_or(|routed| routed.queue.is_empty());
         let is_passed = state.link.as_ref().is_none_or(|link| link.passing.lock().direct_bytes() == 0);
@@ -528,11 +528,11 @@ impl Peer {
     fn fill(&self, state: &mut PeerState, now: Instant) {
         let (is_relayed, mut horizon) = (state.routed.is_some(), u64::MAX);
         if is_relayed {
-            state.ask_if_needed(now);
+            state.query_position_if_needed(now);
             horizon = state.keep_in_step(now);
         }
         if state.letters.has_unsent() {
-            state.send_letters();
+            state.send_reliable_frames();
         }
         let is_closed = state.stream.sieve.is_closed_for(state.destination());
         let queue = match (&mut state.routed, &state.link) {
@@ -577,7 +577,7 @@ impl Peer {
             }
         }
         if queue.len() > before {
-            state.wake();
+            state.wake_path_writer();
             state.keep_in_step(now);
         }
         state.stream.ask_for_run();
@@ -628,7 +628,7 @@ impl PeerState {
     }
 
     /// Wakes the writer of the first link on the current path.
-    fn wake(&self) {
+    fn wake_path_writer(&self) {
         match &self.routed {
             Some(routed) => routed.route.via.wake.notify_one(),
             None => self.wake_link(),

@@ -70,7 +70,7 @@ impl Peers {
     }
 
     /// Notes that some node has a site.
-    pub fn note_sites(&self) {
+    pub fn note_cluster_has_sites(&self) {
         self.has_sites.store(true, Ordering::Relaxed);
     }
 
@@ -102,7 +102,7 @@ impl Peers {
     }
 
     /// Returns the nodes of other sites, each with its site.
-    pub fn far_nodes(&self) -> Vec<(NodeName, SiteName)> {
+    pub fn nodes_of_other_sites(&self) -> Vec<(NodeName, SiteName)> {
         self.sites.read().iter().filter_map(|(name, site)| Some((name.clone(), site.clone()?))).collect()
     }
 
@@ -132,7 +132,7 @@ impl Peers {
             );
             self.activity.note();
             self.sites.read().get(name).inspect(|site| peer.set_far(site.is_some()));
-            peer.stream().continue_after(self.last_forward.load(Ordering::Relaxed));
+            peer.stream().renumber_after(self.last_forward.load(Ordering::Relaxed));
             let peer = Arc::new(peer);
             if peer.is_near() || !self.has_sites() {
                 self.newcomers.handle_peer(&peer);
@@ -156,7 +156,7 @@ impl Peers {
     pub fn remove(&self, name: &NodeName) -> Option<Arc<Peer>> {
         let peer = self.names.write().remove(name)?;
         self.activity.note();
-        self.last_forward.fetch_max(peer.last_forward(), Ordering::Relaxed);
+        self.last_forward.fetch_max(peer.last_forward_sequence(), Ordering::Relaxed);
         Some(peer)
     }
 
@@ -253,6 +253,6 @@ impl Peers {
 
     /// Returns whether a peer that can be reached has not acknowledged everything.
     pub fn has_backlog(&self) -> bool {
-        self.all().iter().any(|peer| peer.is_reachable() && !peer.is_drained())
+        self.all().iter().any(|peer| peer.is_reachable() && !peer.is_all_sent_and_acked())
     }
 }

@@ -142,7 +142,7 @@ impl ClusterEventLog {
         }
     }
 
-    /// Notes that a session has moved between this node and another one, or failed to. [`ClusterEventLog::sum_up`] adds it to
+    /// Notes that a session has moved between this node and another one, or failed to. [`ClusterEventLog::summarize_session_moves`] adds it to
     /// the list.
     pub fn note_move(&self, how: SessionMoveResult, client: &str, node: &NodeName) {
         let moves = &mut self.list.lock().moves;
@@ -157,15 +157,15 @@ impl ClusterEventLog {
     }
 
     /// Adds the moves since the last call to the list.
-    pub fn sum_up(&self) {
+    pub fn summarize_session_moves(&self) {
         let moves = std::mem::take(&mut self.list.lock().moves);
         if moves.is_empty() {
             return;
         }
         self.note_all(moves.into_iter().map(|((how, node), (client, count))| {
             let text = match count {
-                1 => format!("session {client:?} {}", how.words()),
-                _ => format!("session {client:?} and {} others {}", count - 1, how.words()),
+                1 => format!("session {client:?} {}", how.event_text()),
+                _ => format!("session {client:?} and {} others {}", count - 1, how.event_text()),
             };
             NewClusterEvent { subject: EventSubject::Session, node: Some(node), text }
         }));
@@ -207,7 +207,7 @@ impl EventList {
 }
 
 impl SessionMoveResult {
-    fn words(self) -> &'static str {
+    fn event_text(self) -> &'static str {
         match self {
             SessionMoveResult::Arrived => "moved here from that node",
             SessionMoveResult::Merged => "got the rest of its state from that node",
@@ -258,7 +258,7 @@ mod tests {
         let mut watch = events.watch();
         assert_eq!(*watch.borrow_and_update(), Newest::Number(1000));
         events.note_all([]);
-        events.sum_up();
+        events.summarize_session_moves();
         assert!(!watch.has_changed().unwrap());
         events.note_all([news("a"), news("b")]);
         assert_eq!(*watch.borrow_and_update(), Newest::Number(1002));
@@ -276,12 +276,12 @@ mod tests {
         }
         events.note_move(SessionMoveResult::Departed, "\n", &b);
         assert_eq!(events.after(0), []);
-        events.sum_up();
+        events.summarize_session_moves();
         assert_eq!(
             texts(&events, 0),
             [r#"session "c1" and 2 others moved here from that node"#, r#"session "\n" moved to that node"#]
         );
-        events.sum_up();
+        events.summarize_session_moves();
         assert_eq!(events.after(0).len(), 2);
     }
 
@@ -291,7 +291,7 @@ mod tests {
         for at in 0..1000 {
             events.note_move(SessionMoveResult::Arrived, &"x".repeat(1000), &node(&format!("n{at:04}@h")));
         }
-        events.sum_up();
+        events.summarize_session_moves();
         let texts = texts(&events, 0);
         assert_eq!(texts.len(), SESSION_MOVE_SUMMARIES_MAX);
         assert!(texts.iter().all(|text| text.len() < 200));

@@ -172,7 +172,7 @@ impl QuicStream {
 
 impl QuicConnection {
     /// Raises the receive window. Call this once the peer has authenticated as a node.
-    pub fn trust(&self) {
+    pub fn raise_receive_window(&self) {
         self.connection.set_receive_window(settings::AUTHENTICATED_RECEIVE_WINDOW);
     }
 

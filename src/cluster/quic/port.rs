@@ -198,11 +198,11 @@ impl AsyncUdpSocket for QuicAndGossipSocket {
     }
 
     fn max_transmit_segments(&self) -> usize {
-        self.socket.read().as_ref().map_or(1, |socket| socket.segments().0)
+        self.socket.read().as_ref().map_or(1, |socket| socket.max_gso_and_gro_segments().0)
     }
 
     fn max_receive_segments(&self) -> usize {
-        self.socket.read().as_ref().map_or(1, |socket| socket.segments().1)
+        self.socket.read().as_ref().map_or(1, |socket| socket.max_gso_and_gro_segments().1)
     }
 }
 

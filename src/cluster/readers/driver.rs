@@ -67,13 +67,13 @@ pub async fn run_session_catch_up(readers: Arc<CatchUpReaders>) {
         };
         let mut due = BTreeSet::new();
         for client in changed {
-            due.extend(driver.look_at(client));
+            due.extend(driver.register_with_origin_readers(client));
             consume_budget().await;
         }
         // Sessions must know all current origins before they take replies. A session is done with a former owner once
         // it has read the last origin that it knows.
         if !answers.is_empty() {
-            readers.meet_present_origins();
+            readers.register_current_origins();
         }
         for (origin, token, reply) in answers {
             driver.handle_answer(origin, token, reply).await;
@@ -81,11 +81,13 @@ pub async fn run_session_catch_up(readers: Arc<CatchUpReaders>) {
         }
         if clock::now() >= next_review {
             next_review = wakeups::next_aligned_tick(clock::now(), CATCH_UP_REVIEW_EVERY);
-            std::mem::take(&mut driver.departing).into_iter().for_each(|client| drop(driver.look_at(client)));
-            driver.sweep();
+            std::mem::take(&mut driver.departing)
+                .into_iter()
+                .for_each(|client| drop(driver.register_with_origin_readers(client)));
+            driver.sweep_finished_sessions();
             due.extend(driver.origins.keys());
         }
-        driver.drive(&due, clock::now());
+        driver.drive_origin_readers(&due, clock::now());
         let woken = readers.wake.notified();
         let behind = readers.table.lock().clients.len();
         readers.context.work.note(
@@ -104,14 +106,14 @@ pub async fn run_session_catch_up(readers: Arc<CatchUpReaders>) {
 impl CatchUpDriver {
     /// Registers a session with the reader of each origin in whose streams it has its own position. Returns these
     /// origins.
-    fn look_at(&mut self, client: Box<str>) -> Vec<u64> {
+    fn register_with_origin_readers(&mut self, client: Box<str>) -> Vec<u64> {
         let Some((origins, _)) = self.readers.context.host.origins(&client) else {
             self.departing.insert(client);
             return Vec::new();
         };
-        origins
-            .iter()
-            .for_each(|origin| self.origins.entry(*origin).or_default().reader.handle_behind(&client));
+        origins.iter().for_each(|origin| {
+            self.origins.entry(*origin).or_default().reader.handle_session_behind(&client)
+        });
         if origins.is_empty() {
             self.forget(&client);
         }
@@ -134,7 +136,7 @@ impl CatchUpDriver {
         }
     }
 
-    fn sweep(&mut self) {
+    fn sweep_finished_sessions(&mut self) {
         let next: Vec<_> =
             self.readers.clients_after(self.swept.as_deref()).take(CATCH_UP_SESSIONS_PER_REVIEW).collect();
         self.swept = next.get(CATCH_UP_SESSIONS_PER_REVIEW - 1).cloned();
@@ -147,15 +149,15 @@ impl CatchUpDriver {
         else {
             return;
         };
-        let Some(reply) = reply else { return reader.handle_lost(token) };
+        let Some(reply) = reply else { return reader.handle_request_lost(token) };
         let Some((step, is_last_source)) = reader.step(token) else { return };
         let own =
             StreamToCurrentOwner { node: readers.context.name_of_node().as_str(), sequence: step.received };
         let (taken, mut progress) =
             (CatchUpReply { read: &step.read, own, reply: &reply, is_last_source }, Vec::new());
         for client in &step.clients {
-            let (made, not_needed) = readers.context.host.take_reply(client, &taken);
-            readers.pins.tell_not_needed(client, not_needed);
+            let (made, not_needed) = readers.context.host.apply_catch_up_reply(client, &taken);
+            readers.pins.release_at_former_owners(client, not_needed);
             progress.push(made);
             consume_budget().await;
         }
@@ -163,12 +165,12 @@ impl CatchUpDriver {
     }
 
     /// Tells the readers of these origins which nodes can supply messages, and carries out the readers' actions.
-    fn drive(&mut self, origins: &BTreeSet<u64>, now: Instant) {
+    fn drive_origin_readers(&mut self, origins: &BTreeSet<u64>, now: Instant) {
         if origins.is_empty() {
             return;
         }
-        let (readers, presence) = (self.readers.clone(), self.readers.sets.presence(now));
-        readers.sets.want_heirs(&presence, origins.iter().copied());
+        let (readers, presence) = (self.readers.clone(), self.readers.sets.origin_presence(now));
+        readers.sets.request_heir_search(&presence, origins.iter().copied());
         for (number, origin) in self.origins.iter_mut().filter(|(number, _)| origins.contains(number)) {
             let me = (*number == readers.streams.number()).then(|| readers.context.me());
             origin.incarnation_id = me.or_else(|| presence.incarnation_ids.get(number).cloned());
@@ -180,7 +182,7 @@ impl CatchUpDriver {
             ));
         }
         for number in origins {
-            self.drive_one(*number, now);
+            self.drive_origin_reader(*number, now);
         }
         let mut table = readers.table.lock();
         self.origins.retain(|_, origin| {
@@ -191,7 +193,7 @@ impl CatchUpDriver {
         });
     }
 
-    fn drive_one(&mut self, number: u64, now: Instant) {
+    fn drive_origin_reader(&mut self, number: u64, now: Instant) {
         let readers = self.readers.clone();
         let Some(incarnation_id) = self.origins.get(&number).map(|origin| origin.incarnation_id.clone())
         else {
@@ -222,7 +224,7 @@ impl CatchUpDriver {
             let (clients, gives_up) = match action {
                 None => return,
                 Some(CatchUpAction::Probe(source, token)) => {
-                    readers.tell_reader(&source, CatchUpMessage::Probe(token));
+                    readers.send_read_message(&source, CatchUpMessage::Probe(token));
                     continue;
                 }
                 Some(CatchUpAction::Ask(source, bytes, clients)) => {
@@ -244,7 +246,10 @@ impl CatchUpDriver {
             };
             let is_enough = clients.len() == CatchUpAction::FINISHED_CLIENTS_MAX;
             for client in clients {
-                readers.pins.tell_not_needed(&client, readers.context.host.rejoin(&client, number, gives_up));
+                readers.pins.release_at_former_owners(
+                    &client,
+                    readers.context.host.rejoin(&client, number, gives_up),
+                );
                 match readers.context.host.origins(&client) {
                     Some((origins, _)) if origins.is_empty() => self.forget(&client),
                     Some((origins, _)) if !origins.contains(&number) => {}
@@ -282,7 +287,7 @@ fn ask(
     }
     let token = readers.context.number();
     readers.table.lock().asked.insert(token, read.origin);
-    readers.tell_reader(source, CatchUpMessage::Read(token, read.clone()));
+    readers.send_read_message(source, CatchUpMessage::Read(token, read.clone()));
     Some(PendingCatchUpRequest { token, read, received, clients })
 }
 
@@ -296,7 +301,7 @@ fn sources(
 ) -> CatchUpSourceNodes {
     let me = readers.context.me();
     let is_there = |node: &IncarnationId| {
-        *node == me || readers.context.has_way_to(node) && readers.context.is_understood(node)
+        *node == me || readers.context.has_way_to(node) && readers.context.is_protocol_compatible(node)
     };
     let Some(incarnation_id) = incarnation_id else {
         return if presence.is_gone(origin) {

@@ -144,7 +144,7 @@ impl CatchUpReaders {
         if new.is_empty() {
             return;
         }
-        new.iter().for_each(|origin| self.streams.floors().meet(*origin));
+        new.iter().for_each(|origin| self.streams.lock_retention_pins().meet(*origin));
         for client in self.clients_after(None) {
             self.context.host.meet_origins(&client, &new);
             self.watch(&client);
@@ -154,7 +154,7 @@ impl CatchUpReaders {
     }
 
     /// Calls [`CatchUpReaders::meet_origins`] for all incarnations that are currently known. Called periodically.
-    pub(super) fn meet_present_origins(&self) {
+    pub(super) fn register_current_origins(&self) {
         let present = self.sets.possible_origins();
         let mut table = self.table.lock();
         if table.known.len() > KNOWN_ORIGINS_MAX {

@@ -26,19 +26,19 @@ impl CatchUpReaders {
         match message {
             CatchUpMessage::Read(token, read) => {
                 let (readers, asker) = (self.clone(), from.clone());
-                self.work_on(from, token, async move {
+                self.spawn_answer_task(from, token, async move {
                     if let Some(reply) = collect_missed_messages(&readers, &asker, read).await {
                         let origins = if reply.is_end {
                             reachable_origins_in_site(&readers.context)
                         } else {
                             Vec::new()
                         };
-                        readers.tell_reader(&asker, CatchUpMessage::Reply(token, reply, origins));
+                        readers.send_read_message(&asker, CatchUpMessage::Reply(token, reply, origins));
                     }
                 });
             }
             CatchUpMessage::Probe(token) if self.table.lock().working.contains(&(from.clone(), token)) => {}
-            CatchUpMessage::Probe(token) => self.tell_reader(from, CatchUpMessage::Lost(token)),
+            CatchUpMessage::Probe(token) => self.send_read_message(from, CatchUpMessage::Lost(token)),
             // A reply that names an origin unknown here is ignored, and requested again. Otherwise a session could
             // finish catching up without that origin's messages.
             CatchUpMessage::Reply(token, reply, origins) => {
@@ -53,13 +53,13 @@ impl CatchUpReaders {
 
     /// Spawns `work`, which answers the request `token` of `asker`. If too many answers are in progress, the request is
     /// dropped, and the asker learns that with its next probe.
-    fn work_on(
+    fn spawn_answer_task(
         self: &Arc<Self>,
         asker: &IncarnationId,
         token: u64,
         work: impl Future<Output = ()> + Send + 'static,
     ) {
-        let Some(room) = self.context.enter_answer() else { return };
+        let Some(room) = self.context.try_peer_request_permit() else { return };
         let (readers, name) = (self.clone(), (asker.clone(), token));
         self.table.lock().working.insert(name.clone());
         spawn(async move {
@@ -70,7 +70,7 @@ impl CatchUpReaders {
     }
 
     /// Sends a message of the protocol that fetches missed messages. The receiver may be this node.
-    pub(super) fn tell_reader(self: &Arc<Self>, to: &IncarnationId, message: CatchUpMessage) {
+    pub(super) fn send_read_message(self: &Arc<Self>, to: &IncarnationId, message: CatchUpMessage) {
         match to.name == *self.context.name_of_node() {
             true => self.handle_read_message(to, message),
             false => self.context.tell(to, &CustodyMessage::Reading(message)),

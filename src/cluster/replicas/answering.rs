@@ -55,55 +55,59 @@ impl Replicas {
         question: &CustodyQuestion,
     ) -> WireCustodyAnswer {
         if !self.is_whole() {
-            self.context.host.want_batch();
+            self.context.host.request_save();
         }
         match question {
-            CustodyQuestion::Returned(disk) => self.answer_return(asker, disk).await.write(),
+            CustodyQuestion::Returned(disk) => self.answer_recovery(asker, disk).await.write(),
             CustodyQuestion::Stops => self.answer_stop(asker).write(),
             CustodyQuestion::TakeOver(name) => self.answer_takeover(asker, name).await.write(),
             CustodyQuestion::Forget(name) => self.answer_forget(name).write(),
             CustodyQuestion::Blocks(names) => self.answer_blocks(asker, names).write(),
-            CustodyQuestion::Needs(name) => self.answer_needs(asker, name).await.write(),
+            CustodyQuestion::Needs(name) => self.answer_needed_origins(asker, name).await.write(),
             CustodyQuestion::Heirs => self.answer_heirs().write(),
             CustodyQuestion::Losses(unseen) => self.answer_losses(*unseen).write(),
             CustodyQuestion::Claims => self.answer_claims(asker).write(),
         }
     }
 
-    async fn answer_return(&self, asker: &IncarnationId, disk: &StateOnDisk) -> RecoveryAnswer {
-        let (mut answer, passes_on) =
-            (RecoveryAnswer { is_whole: self.is_whole(), ..RecoveryAnswer::default() }, self.passes_on());
+    async fn answer_recovery(&self, asker: &IncarnationId, disk: &StateOnDisk) -> RecoveryAnswer {
+        let (mut answer, passes_on) = (
+            RecoveryAnswer { is_whole: self.is_whole(), ..RecoveryAnswer::default() },
+            self.is_handing_over_replicas(),
+        );
         if *asker != self.context.me() {
-            self.ask_for_all_topics();
+            self.route_all_while_awaiting_keeper();
             answer.reaches = self.context.reachable().len();
             answer.is_whole &= !self.sets.node().withholds_from(asker);
             self.add_unknown_members(&mut answer, &asker.name, disk);
             if !answer.unknown.is_empty() {
-                let starts = self.sets.last_starts_of(answer.unknown.iter().map(|member| &member.name));
+                let starts = self.sets.last_incarnations_of(answer.unknown.iter().map(|member| &member.name));
                 self.context.tell(asker, &CustodyMessage::LastStarts(starts));
             }
         }
         // The evidence is sent first, because the loop below drops the replicas whose contents the asker has on its
         // disk.
-        self.tell_evidence(asker, &asker.name, disk);
-        let mut is_busy = self.handovers.hands_back_to(asker);
+        self.send_incarnation_evidence(asker, &asker.name, disk);
+        let mut is_busy = self.handovers.has_sessions_returning_to(asker);
         for replica in self.replicas_of(&asker.name).iter().filter(|replica| replica.head.of != *asker) {
             self.handle_disk(replica, asker.incarnation, disk, clock::now());
             is_busy |= replica.is_untaken() && !passes_on || replica.has_news();
         }
-        let mut earlier = self.sets.starts_of(&asker.name);
+        let mut earlier = self.sets.incarnations_of_node(&asker.name);
         earlier.retain(|start| start != asker);
 
-        earlier.iter().for_each(|start| answer.add_start(self.context.members.published_by(start).keepers));
-        RecoveryAnswer { holdings: self.holdings(&asker.name, is_busy).await, ..answer }
+        earlier.iter().for_each(|start| {
+            answer.add_incarnation_keepers(self.context.members.published_by(start).keepers)
+        });
+        RecoveryAnswer { holdings: self.build_takeover_answer(&asker.name, is_busy).await, ..answer }
     }
 
     /// Adds the members whose routes the asker cannot get from this node.
     fn add_unknown_members(&self, answer: &mut RecoveryAnswer, asker: &NodeName, disk: &StateOnDisk) {
         let context = &self.context;
-        answer.unknown = self.sets.unknown_members(clock::now());
+        answer.unknown = self.sets.members_with_unknown_routes(clock::now());
         if !answer.unknown.is_empty() {
-            answer.groups = self.sets.former_groups();
+            answer.groups = self.sets.groups_of_unknown_members();
             // This node has restarted, too, so any member that it knows nothing of may be the asker's keeper.
             if !disk.is_restored && context.config.known.iter().any(|it| it.name == *asker) {
                 let names = answer.unknown.iter().map(|it| it.name.clone());
@@ -114,7 +118,7 @@ impl Replicas {
         // WAN links never send a site its own routes, so the asker cannot get those of its site's absent members from
         // here.
         if context.is_far(asker) {
-            let absent = self.sets.absent_members_near(asker);
+            let absent = self.sets.unreachable_site_peers_of(asker);
             answer.groups.extend(absent.iter().flat_map(|it| self.sets.groups_of(&it.name)));
             answer.unknown.extend(absent);
         }
@@ -126,7 +130,7 @@ impl Replicas {
         let may_need =
             || !self.context.reachable().is_empty() || !self.readers.is_empty() || self.handovers.has_moves();
         let is_returning =
-            self.settlement() == RecoveryStage::Asking && *asker != self.context.me() && may_need();
+            self.recovery_stage() == RecoveryStage::Asking && *asker != self.context.me() && may_need();
         SafeToStopAnswer { is_returning, is_whole: self.is_whole() }
     }
 
@@ -137,21 +141,22 @@ impl Replicas {
                 + self.context.congestion_pause(),
         );
         self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
-        let (mut is_busy, passes_on) = (false, self.passes_on());
+        let (mut is_busy, passes_on) = (false, self.is_handing_over_replicas());
         for replica in self.replicas_of(name) {
-            is_busy |= self.keeper.lock().handle_given_up(&replica, asker, passes_on);
+            is_busy |= self.keeper.lock().handle_takeover_request(&replica, asker, passes_on);
         }
-        self.tell_evidence(asker, name, &StateOnDisk::default());
-        self.holdings(name, is_busy).await
+        self.send_incarnation_evidence(asker, name, &StateOnDisk::default());
+        self.build_takeover_answer(name, is_busy).await
     }
 
     fn answer_forget(&self, name: &NodeName) -> ForgetMemberAnswer {
-        if self.sets.member_answers(name) == Some(false) {
+        if self.sets.is_member_responsive(name) == Some(false) {
             // After this node has restarted, a replica may name a later incarnation than the replicated sets do. If no
             // incarnation is known, a placeholder marks the name as left.
             let replicated = self.replicas_of(name).into_iter().map(|replica| replica.head.of).max();
             let any = || IncarnationId { name: name.clone(), incarnation: Incarnation(1) };
-            let incarnation_id = self.sets.last_starts_of([name]).pop().max(replicated).unwrap_or_else(any);
+            let incarnation_id =
+                self.sets.last_incarnations_of([name]).pop().max(replicated).unwrap_or_else(any);
             let (left, now) = (
                 Observation {
                     replica: incarnation_id,
@@ -171,26 +176,29 @@ impl Replicas {
         NeededBlocks(if *asker == self.context.me() { BTreeSet::new() } else { self.needed_blocks(names) })
     }
 
-    async fn answer_needs(&self, asker: &IncarnationId, former: &NodeName) -> MessagesNeededAnswer {
+    async fn answer_needed_origins(&self, asker: &IncarnationId, former: &NodeName) -> MessagesNeededAnswer {
         self.readers.meet_origins([origin_id_of(asker)]);
         // The answer is not final while a node is unreachable or starting: one of its sessions may exist only in its
         // replica.
         let is_busy = !self.context.reaches_all()
-            || self.sets.has_returning()
-            || self.replicas_of(former).iter().any(ReplicaSummary::is_untaken) && !self.passes_on();
+            || self.sets.has_just_restarted_member()
+            || self.replicas_of(former).iter().any(ReplicaSummary::is_untaken)
+                && !self.is_handing_over_replicas();
         MessagesNeededAnswer {
             reaches: self.context.reachable().len(),
-            holdings: self.holdings(former, is_busy).await,
+            holdings: self.build_takeover_answer(former, is_busy).await,
         }
     }
 
     fn answer_heirs(&self) -> HeirSearchAnswer {
         let is_of_ended = |replica: &ReplicaSummary| {
-            replica.is_untaken() && !self.sets.is_member(&replica.head.of) && self.answers_for(replica)
+            replica.is_untaken()
+                && !self.sets.is_member(&replica.head.of)
+                && self.is_responsible_keeper(replica)
         };
         HeirSearchAnswer {
             may_inherit: !self.transport.is_ready()
-                || self.sets.has_returning()
+                || self.sets.has_just_restarted_member()
                 || self.context.host.replicas().iter().any(is_of_ended),
             origins: self.streams.inherited_origins().iter().map(origin_id_of).collect(),
         }
@@ -200,7 +208,7 @@ impl Replicas {
         let has_taken = !self.is_stopping();
         if has_taken {
             self.context.blocks().losses.inherit(unseen);
-            self.context.host.want_batch();
+            self.context.host.request_save();
         }
         LossCountHandoverAnswer { has_taken }
     }
@@ -213,16 +221,16 @@ impl Replicas {
     /// Returns the replicas of the node `name` for which this node is the responsible keeper.
     fn replicas_of(&self, name: &NodeName) -> Vec<ReplicaSummary> {
         let mut replicas = self.context.host.replicas();
-        replicas.retain(|replica| replica.head.of.name == *name && self.answers_for(replica));
+        replicas.retain(|replica| replica.head.of.name == *name && self.is_responsible_keeper(replica));
         replicas
     }
 
     /// Returns whether this node is stopping, and leaves the replicas that it holds to its own keeper.
-    fn passes_on(&self) -> bool {
+    fn is_handing_over_replicas(&self) -> bool {
         self.is_stopping() && self.is_whole()
     }
 
-    async fn holdings(&self, of: &NodeName, is_busy: bool) -> TakeoverAnswer {
+    async fn build_takeover_answer(&self, of: &NodeName, is_busy: bool) -> TakeoverAnswer {
         let searches = !is_busy && !self.readers.is_empty();
         TakeoverAnswer {
             is_busy,

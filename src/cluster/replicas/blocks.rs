@@ -107,7 +107,7 @@ pub(in crate::cluster) async fn fetch_blocks(replicas: Arc<Replicas>) {
             blocks.give_up(name);
             continue;
         }
-        blocks.put_off(name);
+        blocks.postpone_fetch(name);
         if is_repeated {
             // All missing blocks together are asked for again about every second.
             sleep(5 * BLOCK_FETCH_CHECK_EVERY / denied_since.len().max(5) as u32).await;
@@ -135,7 +135,7 @@ async fn search(
     let mut nodes: Vec<_> =
         replicas.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
     nodes.retain(|node| replicas.context.answers(node));
-    nodes.thin_sort_by_key(|node| (Some(node) != first.as_ref(), replicas.context.is_far(&node.name)));
+    nodes.small_code_sort_by_key(|node| (Some(node) != first.as_ref(), replicas.context.is_far(&node.name)));
     // A node that has just started counts, because it has all its blocks, and its recovery may wait for this search.
     // `forget` may wait for the search, too, so a member that is being forgotten need not answer.
     let is_given_up = |name: &NodeName| replicas.given_up.lock().get(name, clock::now()).is_some();
@@ -156,7 +156,7 @@ pub(in crate::cluster) async fn run_block_garbage_collection(replicas: Arc<Repli
     loop {
         wakeups::sleep_to_aligned_tick(UNUSED_BLOCK_SEARCH_EVERY).await;
         let (mut shared, own): (Vec<UnusedBlock>, Vec<_>) =
-            blocks.unused().into_iter().partition(|it| it.is_shared);
+            blocks.mark_and_list_unused().into_iter().partition(|it| it.is_shared);
         blocks.delete(own.iter().map(|block| block.name));
         let least = if replicas.context.has_sites() { UNUSED_BLOCK_WAN_QUERY_EVERY } else { Duration::ZERO };
         if shared.is_empty() || clock::since(asked_at) < least.max(8 * replicas.context.round_trip()) {
@@ -165,7 +165,8 @@ pub(in crate::cluster) async fn run_block_garbage_collection(replicas: Arc<Repli
         asked_at = clock::now();
         // A member that is unreachable, or has just started, may have a backlog that refers to a block which it has yet
         // to fetch.
-        let reaches_all = replicas.reaches_all_members(|_| false) && !replicas.sets.has_returning();
+        let reaches_all =
+            replicas.reaches_all_members(|_| false) && !replicas.sets.has_just_restarted_member();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(BLOCKS_PER_QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
@@ -176,7 +177,7 @@ pub(in crate::cluster) async fn run_block_garbage_collection(replicas: Arc<Repli
                     .ask_all::<NeededBlocks>(&CustodyQuestion::Blocks(names.iter().copied().collect()))
                     .await;
                 blocks.lend(answers.all().flat_map(|needed| &needed.0).copied());
-                if !answers.are_from(&replicas.sets.other_members()) {
+                if !answers.include_all_of(&replicas.sets.other_members()) {
                     part.iter().filter(|block| block.is_lent).for_each(|block| _ = names.remove(&block.name));
                 }
                 names.retain(|name| {
@@ -200,14 +201,14 @@ impl Replicas {
 
     /// Handles a node's answer that it will not send a block now. The request ends as unanswered, and is repeated
     /// later.
-    pub(super) fn handle_block_later(&self, from: &IncarnationId, name: u64) {
+    pub(super) fn handle_block_deferred(&self, from: &IncarnationId, name: u64) {
         self.blocks.0.lock().asked.remove(&(name, from.clone()));
     }
 
     /// Returns whether this node is ready, and every other member answers. Members for which `except` holds are
     /// ignored.
     fn reaches_all_members(&self, except: impl Fn(&NodeName) -> bool) -> bool {
-        let is_there = |name| except(name) || self.sets.member_answers(name) != Some(false);
+        let is_there = |name| except(name) || self.sets.is_member_responsive(name) != Some(false);
         self.transport.is_ready() && self.sets.other_members().iter().all(is_there)
     }
 
@@ -215,12 +216,15 @@ impl Replicas {
     async fn ask_for_block(&self, node: &IncarnationId, name: u64) -> bool {
         let ((answered, mut answer), began) = (oneshot::channel(), clock::now());
         self.blocks.0.lock().asked.insert((name, node.clone()), answered);
-        let is_slow = self.context.peer(&node.name).is_some_and(|it| it.is_far() || it.delay().may_be_thin());
+        let is_slow = self
+            .context
+            .peer(&node.name)
+            .is_some_and(|it| it.is_far() || it.delay().may_have_low_bandwidth());
         let size = if is_slow { self.context.blocks().size_of(name) } else { 0 };
         let bytes = (8 * size).min(size + BLOCK_FETCH_IN_FLIGHT_LIMITS.1);
         let (mut due, mut way, transfer) =
             (Duration::ZERO, None, Duration::from_secs((bytes / SLOW_PATH_BYTES_PER_SECOND) as u64));
-        while self.context.is_understood(node)
+        while self.context.is_protocol_compatible(node)
             && self.context.answers(node)
             && clock::since(began) < BLOCK_FETCH_TIMEOUT + transfer
         {
@@ -240,10 +244,10 @@ impl Replicas {
 
     /// Sends a block to a node that has asked for it.
     pub(super) fn serve_block(self: &Arc<Self>, to: &IncarnationId, name: u64) {
-        let Some(answer) = self.context.enter_answer() else { return };
+        let Some(answer) = self.context.try_peer_request_permit() else { return };
         let (replicas, to) = (self.clone(), to.clone());
         spawn(async move {
-            if replicas.is_forwarded(&to.name, name, clock::now()) {
+            if replicas.is_block_being_forwarded(&to.name, name, clock::now()) {
                 // Delays the answer, so that the other node does not ask again at once.
                 sleep(4 * BLOCK_REQUEST_RETRY_AFTER).await;
                 return replicas.context.tell(&to, &CustodyMessage::BlockLater(name));
@@ -263,8 +267,8 @@ impl Replicas {
 
     /// Returns whether a block's messages are being forwarded to the node `to` over a slow link anyway. Then `to` will
     /// not need the block, but learns that only later.
-    fn is_forwarded(&self, to: &NodeName, name: u64, now: Instant) -> bool {
-        let blocks = self.context.peer(to).map(|peer| peer.forwarded_blocks(now)).unwrap_or_default();
+    fn is_block_being_forwarded(&self, to: &NodeName, name: u64, now: Instant) -> bool {
+        let blocks = self.context.peer(to).map(|peer| peer.blocks_in_slow_transfer(now)).unwrap_or_default();
         let forwarded = &mut self.blocks.0.lock().forwarded;
         forwarded.retain(|_, at| now < *at + BLOCK_FETCH_TIMEOUT);
         forwarded.extend(blocks.iter().take(4 * BLOCK_FETCH_IN_FLIGHT_LIMITS.0).map(|name| (*name, now)));
@@ -273,12 +277,16 @@ impl Replicas {
 
     /// Returns those of the named blocks that this node needs and has not safely stored yet.
     pub(super) fn needed_blocks(&self, names: &[u64]) -> BTreeSet<u64> {
-        names.iter().copied().filter(|name| self.context.blocks().is_unsafe(*name)).collect_set()
+        names
+            .iter()
+            .copied()
+            .filter(|name| self.context.blocks().is_unfetched_or_unwritten(*name))
+            .collect_set()
     }
 
     /// Waits, before this node stops, until no other node needs any of its blocks. Gives up at `deadline`, or without
     /// one when no block has been fetched for `BLOCK_FETCH_TIMEOUT`.
-    pub async fn await_fetches(&self, deadline: Option<Instant>) {
+    pub async fn wait_until_peers_have_blocks(&self, deadline: Option<Instant>) {
         let began = clock::now();
         for part in self.context.blocks().names().chunks(BLOCKS_PER_QUESTION_MAX) {
             let (mut asker, question) = (
@@ -298,7 +306,7 @@ impl Replicas {
     }
 
     /// Gossips the names of the nodes whose blocks this keeper has declined for lack of room.
-    pub(super) fn announce_declined(&self, replicas: &[ReplicaSummary]) {
+    pub(super) fn announce_declined_blocks(&self, replicas: &[ReplicaSummary]) {
         let nodes =
             replicas.iter().filter(|replica| replica.has_declined).filter_map(|replica| replica.nodes.last());
         let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect_set()).join(" ");
@@ -309,7 +317,9 @@ impl Replicas {
 
     /// Returns whether this node's keeper has declined any of this node's blocks for lack of room.
     pub fn has_declined_blocks(&self) -> bool {
-        let declined = self.whole_keeper().map(|keeper| self.context.members.published_by(&keeper).declined);
+        let declined = self
+            .keeper_with_complete_replica()
+            .map(|keeper| self.context.members.published_by(&keeper).declined);
         declined.is_some_and(|names| names.iter().any(|name| name == self.context.name_of_node().as_str()))
     }
 }

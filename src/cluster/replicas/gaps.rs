@@ -55,7 +55,7 @@ impl IncarnationLossEvidence {
 
     /// Adds what a member was told before about the replica of an incarnation, because that answer may have been lost
     /// with its link.
-    fn repeat_told(&self, of: &IncarnationId, evidence: &mut IncarnationEvidence) {
+    fn add_previously_sent_evidence(&self, of: &IncarnationId, evidence: &mut IncarnationEvidence) {
         let (mut told, start) = (self.told.lock(), of.incarnation);
         let before = told.get(&of.name).copied();
         evidence.replica =
@@ -68,7 +68,11 @@ impl IncarnationLossEvidence {
     }
 
     /// Records how the replica of an incarnation has ended, from the older message that peers with protocol 7 send.
-    pub fn note_replica(&self, name: NodeName, ReplicaEvidence { start, series, end }: ReplicaEvidence) {
+    pub fn note_legacy_replica_end(
+        &self,
+        name: NodeName,
+        ReplicaEvidence { start, series, end }: ReplicaEvidence,
+    ) {
         self.note(
             IncarnationId { name, incarnation: start },
             IncarnationEvidence { replica: Some((series, end)), ..IncarnationEvidence::default() },
@@ -79,19 +83,24 @@ impl IncarnationLossEvidence {
 impl Replicas {
     /// Tells `asker`, which may be this node, how the earlier incarnations of the node `about` and their replicas have
     /// ended. `disk` is the state that `about` has found on its disk.
-    pub(super) fn tell_evidence(&self, asker: &IncarnationId, about: &NodeName, disk: &StateOnDisk) {
+    pub(super) fn send_incarnation_evidence(
+        &self,
+        asker: &IncarnationId,
+        about: &NodeName,
+        disk: &StateOnDisk,
+    ) {
         for (start, mut evidence) in
             self.evidence_about(about).into_iter().filter(|(start, _)| start != asker)
         {
-            evidence.inventory.retain(|_| disk.batch_of(&start).is_none());
+            evidence.inventory.retain(|_| disk.last_batch_of(&start).is_none());
             if asker.name == *about {
-                self.gaps.repeat_told(&start, &mut evidence);
+                self.gaps.add_previously_sent_evidence(&start, &mut evidence);
             }
             if asker.name == *self.context.name_of_node() {
                 self.gaps.note(start, evidence);
             } else if self.context.protocol_of(asker) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS) {
                 self.context.tell(asker, &CustodyMessage::StartEnded(start, evidence));
-            } else if let Some((series, end)) = evidence.replica.filter(|_| self.have_sessions()) {
+            } else if let Some((series, end)) = evidence.replica.filter(|_| self.are_sessions_replicated()) {
                 self.context.tell(
                     asker,
                     &CustodyMessage::Evidence(
@@ -105,20 +114,22 @@ impl Replicas {
 
     /// Writes to the replicated sets that this node has taken over an incarnation's replica, with how that incarnation
     /// ended.
-    pub(super) fn note_taken(&self, start: &IncarnationId, now: Instant) {
-        if let Some(evidence) = self.evidence_about(&start.name).get(start).filter(|_| self.have_sessions()) {
-            self.sets.write_receipt(start, evidence, now);
+    pub(super) fn record_replica_takeover(&self, start: &IncarnationId, now: Instant) {
+        if let Some(evidence) =
+            self.evidence_about(&start.name).get(start).filter(|_| self.are_sessions_replicated())
+        {
+            self.sets.write_takeover_record(start, evidence, now);
         }
     }
 
     /// Reports a possible loss for each incarnation of a forgotten member that has ended without a current replica.
-    pub(super) fn report_forgotten_starts(&self, name: &NodeName) {
-        self.report_starts(name, |_| DiskStateCompleteness::Missing);
+    pub(super) fn report_forgotten_incarnations(&self, name: &NodeName) {
+        self.report_incarnation_losses(name, |_| DiskStateCompleteness::Missing);
     }
 
     /// Reports a possible loss for each earlier incarnation of this node that neither the disk nor a current replica
     /// covers.
-    pub(super) fn report_own_starts(&self) {
+    pub(super) fn report_own_incarnation_losses(&self) {
         let (config, disk, me) = (&self.context.config, self.disk_state(), self.context.me());
         let last = &config.last_run;
         let last_end = match &last.unsynced_on {
@@ -135,9 +146,9 @@ impl Replicas {
             .filter(|_| disk.is_restored)
             .map(|incarnation| IncarnationId { incarnation, ..me.clone() });
         last_start.iter().for_each(|start| self.gaps.note(start.clone(), IncarnationEvidence::default()));
-        self.report_starts(&me.name, |start| match () {
+        self.report_incarnation_losses(&me.name, |start| match () {
             () if Some(start) == last_start.as_ref() => last_end,
-            () if disk.batch_of(start).is_some() || [&config.incarnation_id, &me].contains(&start) => {
+            () if disk.last_batch_of(start).is_some() || [&config.incarnation_id, &me].contains(&start) => {
                 DiskStateCompleteness::Whole
             }
             () => DiskStateCompleteness::Missing,
@@ -146,20 +157,26 @@ impl Replicas {
 
     /// Reports the possible losses of a node's incarnations, and drops the evidence about them. An incarnation that is
     /// neither the last one nor in the replicated sets is skipped, because a later one has accounted for it.
-    fn report_starts(&self, name: &NodeName, on_disk: impl Fn(&IncarnationId) -> DiskStateCompleteness) {
+    fn report_incarnation_losses(
+        &self,
+        name: &NodeName,
+        on_disk: impl Fn(&IncarnationId) -> DiskStateCompleteness,
+    ) {
         let all = Vec::from_iter(self.gaps.evidence.lock().extract_if(.., |start, _| start.name == *name));
         for (_, (start, evidence)) in
             all.iter().rev().enumerate().filter(|(at, (_, it))| *at == 0 || it.is_unsettled)
         {
-            self.context.report_end(start, evidence, on_disk(start));
+            self.context.report_incarnation_data_loss(start, evidence, on_disk(start));
         }
     }
 
     pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<IncarnationId, IncarnationEvidence> {
         let mut replicas = self.context.host.replicas();
-        replicas.retain(|replica| replica.head.of.name == *name && self.have_sessions());
-        let replicated =
-            replicas.iter().map(|replica| replica.head.of.incarnation).chain(self.sets.last_taken(name));
+        replicas.retain(|replica| replica.head.of.name == *name && self.are_sessions_replicated());
+        let replicated = replicas
+            .iter()
+            .map(|replica| replica.head.of.incarnation)
+            .chain(self.sets.last_taken_over_incarnation(name));
         let mut all = self.sets.evidence_about(name, replicated.collect(), clock::now());
         for replica in replicas {
             let (Some(known), head) = (all.get_mut(&replica.head.of), &replica.head) else { continue };

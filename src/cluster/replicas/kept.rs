@@ -19,7 +19,7 @@ use crate::machine::clock;
 impl Replicas {
     /// Notes that a restarted node has recovered the sessions of its earlier incarnations. Returns whether the routes
     /// of those incarnations may be removed now.
-    pub(in crate::cluster) fn admit_settled(&self, start: &IncarnationId) -> bool {
+    pub(in crate::cluster) fn note_peer_recovered(&self, start: &IncarnationId) -> bool {
         let replicas = self.context.host.replicas();
         self.keeper.lock().handle_settled(start, &replicas)
     }
@@ -39,8 +39,8 @@ impl Replicas {
     /// drops them.
     pub(in crate::cluster) fn handle_tick(&self, now: Instant) {
         let replicas = self.context.host.replicas();
-        self.end_published_wills(now);
-        self.announce_declined(&replicas);
+        self.disconnect_if_will_published(now);
+        self.announce_declined_blocks(&replicas);
         let is_any_down = replicas.iter().any(|replica| !self.context.answers(&replica.head.of));
         let is_minority = (is_any_down || !self.context.reaches_all()) && self.is_minority(now);
         let mut mates = self
@@ -50,21 +50,21 @@ impl Replicas {
             .into_iter()
             .filter(|it| !it.is_far() && it.name() != self.context.name_of_node());
         if mates.any(|mate| !mate.is_reachable()) {
-            self.separation.lock().handle_apart(now);
+            self.separation.lock().handle_member_unreachable(now);
         }
         let is_cut_off =
             self.separation.lock().handle_minority(is_minority, self.context.config.minority_wait, now);
         let (mut untaken, mut is_cut_short) = (0, false);
         for replica in &replicas {
-            self.pass_on_if_alone(replica);
-            let seen = self.sighting(replica, is_cut_off);
+            self.pass_on_if_sender_unreachable(replica);
+            let seen = self.keeper_observation(replica, is_cut_off);
             let steps = self.keeper.lock().handle_sighting(replica, &seen, now);
             self.context.activity.note_if(|| !steps.is_empty());
             untaken += if steps.contains(&KeeperStep::TakeOver) { replica.sessions } else { 0 };
-            steps.into_iter().for_each(|step| is_cut_short |= self.keep(replica, step, now));
+            steps.into_iter().for_each(|step| is_cut_short |= self.run_keeper_step(replica, step, now));
         }
         let left = self.context.host.replicas();
-        let settled = self.keeper.lock().handle_replicas(&left);
+        let settled = self.keeper.lock().handle_current_replicas(&left);
         for start in &settled {
             self.sets.with_replication(now, |it| it.node.handle_settled(start, now));
         }
@@ -74,7 +74,7 @@ impl Replicas {
         });
         let wants_replica = self.own.lock().scope == Some(ReplicaScope::Sessions);
         let is_single = wants_replica
-            && self.whole_keeper().is_none()
+            && self.keeper_with_complete_replica().is_none()
             && (self.has_peers_in_site() || self.context.site().copies_across);
         if let Some(since) = std::mem::replace(&mut *self.single_at.lock(), is_single.then_some(now)) {
             self.context
@@ -103,14 +103,14 @@ impl Replicas {
 
     /// Returns whether a keeper may be about to say that it has taken over this node's state. That happens after a
     /// restart or a long partition.
-    pub fn awaits_notice(&self, now: Instant) -> bool {
-        let was_apart = self.separation.lock().was_long(now);
-        self.context.phase() == NodePhase::Restored || was_apart && self.sets.has_met_lately(now)
+    pub fn awaits_takeover_notice(&self, now: Instant) -> bool {
+        let was_apart = self.separation.lock().may_have_caused_takeover(now);
+        self.context.phase() == NodePhase::Restored || was_apart && self.sets.has_just_met_member(now)
     }
 
     /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.
     pub fn is_minority(&self, now: Instant) -> bool {
-        let mut others = self.sets.askable(self.transport.recent_members(now));
+        let mut others = self.sets.members_to_ask(self.transport.recent_members(now));
         others.retain(|name, _| !self.context.is_far(name));
         let seen =
             others.values().flatten().filter(|incarnation_id| self.context.answers(incarnation_id)).count();
@@ -120,7 +120,7 @@ impl Replicas {
     /// Returns whether this node is the responsible keeper of another node's replica. It is, unless the replica is
     /// still arriving, or an earlier keeper that passed it on is still reachable. A stopping keeper counts as
     /// unreachable.
-    pub(super) fn answers_for(&self, replica: &ReplicaSummary) -> bool {
+    pub(super) fn is_responsible_keeper(&self, replica: &ReplicaSummary) -> bool {
         let me = self.context.me();
         let is_unreachable = |node: &IncarnationId| {
             *node != me && !(self.context.answers(node) && self.context.is_reachable(node))
@@ -138,12 +138,12 @@ impl Replicas {
         now: Instant,
     ) {
         let steps = self.keeper.lock().handle_disk(replica, start, disk);
-        steps.into_iter().for_each(|step| _ = self.keep(replica, step, now));
+        steps.into_iter().for_each(|step| _ = self.run_keeper_step(replica, step, now));
     }
 
     /// Passes a replica on to this node's own keeper while the node that sent it is unreachable, so that two nodes have
     /// it.
-    fn pass_on_if_alone(&self, replica: &ReplicaSummary) {
+    fn pass_on_if_sender_unreachable(&self, replica: &ReplicaSummary) {
         let is_alone = !replica.head.is_arriving
             && replica.nodes.last().is_some_and(|node| !self.context.is_reachable(node));
         // A stopping keeper refuses further changes and closes its links, so it cannot conclude that the other node is
@@ -154,11 +154,11 @@ impl Replicas {
         self.context.host.pass_on(replica.id, is_alone);
     }
 
-    fn sighting(&self, replica: &ReplicaSummary, is_cut_off: bool) -> KeeperObservation {
+    fn keeper_observation(&self, replica: &ReplicaSummary, is_cut_off: bool) -> KeeperObservation {
         let (context, of, me) = (&self.context, &replica.head.of, self.context.me());
         let duty = match () {
             () if replica.head.parent.is_none() && *of == me => KeeperDuty::Owns,
-            () if !self.answers_for(replica) || self.is_stopping() => KeeperDuty::Stores,
+            () if !self.is_responsible_keeper(replica) || self.is_stopping() => KeeperDuty::Stores,
             // The silence of another site is no sign that its nodes are lost.
             () if is_cut_off || context.is_far(&of.name) => KeeperDuty::Waits,
             () => KeeperDuty::Answers,
@@ -176,11 +176,11 @@ impl Replicas {
 
     /// Carries out one step of the keeper for a replica. Returns `true` if the step is a takeover that has run out of
     /// time.
-    fn keep(&self, replica: &ReplicaSummary, step: KeeperStep, now: Instant) -> bool {
+    fn run_keeper_step(&self, replica: &ReplicaSummary, step: KeeperStep, now: Instant) -> bool {
         let (context, host, id) = (&self.context, &self.context.host, replica.id);
         match step {
-            KeeperStep::NoteWhole => host.change_replica(id, |head| head.is_complete = true),
-            KeeperStep::Retire => host.retire_replica(id),
+            KeeperStep::NoteWhole => host.update_replica_head(id, |head| head.is_complete = true),
+            KeeperStep::Retire => host.drop_replica_contents(id),
             KeeperStep::Forget => host.forget_replica(id),
             KeeperStep::Refuse => {
                 context.tell(&replica.head.of, &CustodyMessage::Refused(replica.head.series))
@@ -193,13 +193,13 @@ impl Replicas {
             KeeperStep::Compare(with) => {
                 let outdates = host.outdates(id, with.last.as_ref()).unwrap_or(SupersededDiskData::Nothing);
                 tracing::debug!(of = %replica.head.of, copy = ?replica.batch, ?with, "the node that a replica belongs to is back");
-                self.keeper.lock().handle_compared(id, &with, outdates);
+                self.keeper.lock().handle_disk_compared(id, &with, outdates);
             }
-            KeeperStep::Tell(start, outdates) => self.tell_taken(&start, replica, outdates),
+            KeeperStep::Tell(start, outdates) => self.send_takeover_notice(&start, replica, outdates),
             KeeperStep::InheritStreams => host.inherit_streams(id),
             KeeperStep::PublishWills(delay) => {
                 let next = host.publish_wills(id, delay).unwrap_or_default();
-                self.keeper.lock().handle_wills(id, next);
+                self.keeper.lock().handle_next_will_delay(id, next);
             }
             KeeperStep::TakeOver => return self.take_over(replica, now),
         }

@@ -23,14 +23,14 @@ pub(super) fn report_sessions_lost_before(
     start: &IncarnationId,
     found: &RecoveredIncarnations,
 ) {
-    let mut lost = sets.starts_of(&start.name);
+    let mut lost = sets.incarnations_of_node(&start.name);
     lost.retain(|it| it < start && found.lacks(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     report_incarnation_sessions_lost(context, sets, &lost);
     notify_owners_of_lost_sessions(context, sets, &lost);
 }
 
-/// Reports as lost the sessions of a peer's [skipped](RecoveredIncarnations::skips) incarnations, unless they were claimed again.
+/// Reports as lost the sessions of a peer's [skipped](RecoveredIncarnations::has_skipped_incarnation) incarnations, unless they were claimed again.
 /// The peer cannot do that itself, because a node keeps no claims of its own earlier incarnations.
 pub(super) fn report_skipped_sessions_lost(
     context: &ClusterContext,
@@ -39,7 +39,11 @@ pub(super) fn report_skipped_sessions_lost(
     found: &RecoveredIncarnations,
     disk: &StateOnDisk,
 ) {
-    for start in sets.starts_of(&peer.name).iter().filter(|start| found.skips(start, disk)) {
+    for start in sets
+        .incarnations_of_node(&peer.name)
+        .iter()
+        .filter(|start| found.has_skipped_incarnation(start, disk))
+    {
         let is_unclaimed =
             |client: &str| sets.session_owner(client).is_some_and(|claim| claim.owner == *start);
         let claims = sets.persistent_sessions_of(start);
@@ -88,7 +92,9 @@ pub(super) fn report_kept_messages_lost(
 ) {
     let had_session =
         |start: &IncarnationId| start != teller && !sets.persistent_sessions_of(start).is_empty();
-    if sets.unheard_members().contains(of) || sets.starts_of(of).iter().any(had_session) {
+    if sets.awaited_members_not_in_sets().contains(of)
+        || sets.incarnations_of_node(of).iter().any(had_session)
+    {
         streams.report_kept_as_lost(of);
     }
 }
@@ -121,8 +127,10 @@ pub(super) fn notify_owners_of_lost_sessions(
 /// Reports a lost session for each of these clients that has had to begin a new session on this node. `claims` has the
 /// claims of the lost sessions. Returns whether any was reported.
 pub(super) fn report_replaced_sessions_lost(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
-    let replaced: Vec<_> =
-        claims.iter().filter(|(client, lost)| context.host.has_begun_without(client, *lost)).collect();
+    let replaced: Vec<_> = claims
+        .iter()
+        .filter(|(client, lost)| context.host.is_unmerged_and_newer_than(client, *lost))
+        .collect();
     replaced.iter().for_each(|(client, _)| report_lost_session(context, client));
     !replaced.is_empty()
 }
@@ -133,5 +141,7 @@ fn claims_of(sets: &ReplicatedSets, starts: &[IncarnationId]) -> BTreeMap<String
 
 fn report_lost_session(context: &ClusterContext, client: &str) {
     let exit = BacklogRemovalReason::PossibleLoss(LossReason::Session);
-    context.blocks().note_exit(exit, BacklogReceiver::Client(client), || CountedPublishIds::unnamed(1));
+    context
+        .blocks()
+        .note_messages_removed(exit, BacklogReceiver::Client(client), || CountedPublishIds::unnamed(1));
 }

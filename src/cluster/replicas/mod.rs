@@ -168,7 +168,7 @@ impl Replicas {
 
     /// Returns the keys that the node publishes about itself by gossip.
     pub(super) fn published_keys(&self) -> Vec<(String, String)> {
-        let returning = (self.settlement() != RecoveryStage::Done)
+        let returning = (self.recovery_stage() != RecoveryStage::Done)
             .then(|| (RECOVERY_STATUS_KEY.to_owned(), "yes".to_owned()));
         returning
             .into_iter()
@@ -177,11 +177,11 @@ impl Replicas {
     }
 
     /// Returns whether replicas contain sessions and not only wills, going by this node's settings.
-    fn have_sessions(&self) -> bool {
+    fn are_sessions_replicated(&self) -> bool {
         self.own.lock().scope != Some(ReplicaScope::Wills)
     }
 
-    fn settlement(&self) -> RecoveryStage {
+    fn recovery_stage(&self) -> RecoveryStage {
         self.life.lock().settlement()
     }
 
@@ -204,45 +204,49 @@ impl Replicas {
         match message {
             CustodyMessage::Refused(series) => self.handle_refused(series),
             CustodyMessage::Complete(series) => self.context.members.note_replicated(from, series),
-            CustodyMessage::AskReturned => self.tell_returned(from),
+            CustodyMessage::AskReturned => self.send_disk_state_to_keeper(from),
             CustodyMessage::Ask(number, question) => self.handle_question(from, number, question),
             CustodyMessage::Held(number, held) => self.questions.handle_answer(number, from, held),
             CustodyMessage::Settled => {
                 self.sets.with_replication(now, |it| it.node.handle_settled(from, now))
             }
             CustodyMessage::Taken(notice) => self.context.tell(from, &self.handle_taken(notice)),
-            CustodyMessage::TakenAck(replica, wills, is_whole) => self.handle_told(replica, &wills, is_whole),
+            CustodyMessage::TakenAck(replica, wills, is_whole) => {
+                self.handle_takeover_notice_ack(replica, &wills, is_whole)
+            }
             CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
             CustodyMessage::WantBlock(name) => self.serve_block(from, name),
-            CustodyMessage::BlockLater(name) => self.handle_block_later(from, name),
+            CustodyMessage::BlockLater(name) => self.handle_block_deferred(from, name),
             CustodyMessage::Block(name, bytes) => self.handle_block(from, name, bytes),
             CustodyMessage::Reading(message) => self.readers.handle_read_message(from, message),
             CustodyMessage::AskRoutes => {
-                let has_all = self.settlement() == RecoveryStage::Done && !self.streams.are_held();
+                let has_all = self.recovery_stage() == RecoveryStage::Done && !self.streams.are_held();
                 self.context
                     .tell(from, &CustodyMessage::Routes(has_all.then(|| self.sets.last_change(ROUTES_SET))));
             }
-            CustodyMessage::Routes(routes) => self.streams.handle_routes(from, routes),
-            CustodyMessage::RoomForRecords(bytes) => self.handle_room_for_records(from, bytes),
+            CustodyMessage::Routes(routes) => self.streams.handle_routes_reply(from, routes),
+            CustodyMessage::RoomForRecords(bytes) => self.handle_history_capacity(from, bytes),
             CustodyMessage::Reserved => {}
             CustodyMessage::Accounted(found, disk) => {
                 lost_sessions::report_skipped_sessions_lost(&self.context, &self.sets, from, &found, &disk);
                 lost_sessions::report_sessions_lost_before(&self.context, &self.sets, from, &found)
             }
-            CustodyMessage::LastStarts(starts) => starts.iter().for_each(|it| self.sets.note_last_start(it)),
+            CustodyMessage::LastStarts(starts) => {
+                starts.iter().for_each(|it| self.sets.note_last_incarnation(it))
+            }
             CustodyMessage::LostClaims(claims) => {
                 _ = lost_sessions::report_replaced_sessions_lost(&self.context, &claims)
             }
-            CustodyMessage::Evidence(of, evidence) => self.gaps.note_replica(of, evidence),
+            CustodyMessage::Evidence(of, evidence) => self.gaps.note_legacy_replica_end(of, evidence),
             CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {
-                let mut lost = self.sets.starts_of(&of);
+                let mut lost = self.sets.incarnations_of_node(&of);
                 lost.retain(|start| start != from);
-                if self.gaps.is_news(&lost) || self.sets.unheard_members().contains(&of) {
+                if self.gaps.is_news(&lost) || self.sets.awaited_members_not_in_sets().contains(&of) {
                     lost_sessions::report_kept_messages_lost(&self.sets, &self.streams, &of, from)
                 }
             }
-            CustodyMessage::Heir(message) => self.heirs.handle_heir(from, message),
+            CustodyMessage::Heir(message) => self.heirs.handle_inherited_batch_or_ack(from, message),
         }
     }
 }

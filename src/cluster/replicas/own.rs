@@ -57,7 +57,7 @@ pub enum ReplicaScope {
 
 impl ReplicaScope {
     /// Returns the gossip key under which a node names its keeper.
-    fn key(self) -> &'static str {
+    fn keeper_gossip_key(self) -> &'static str {
         match self {
             ReplicaScope::Sessions => KEEPER_NAME_KEY,
             ReplicaScope::Wills => WILLS_KEEPER_KEY,
@@ -137,7 +137,7 @@ impl Replicas {
             link: self
                 .context
                 .peer(&keeper.name)
-                .filter(|peer| peer.first_hop().is_none())
+                .filter(|peer| peer.destination_and_first_relay().is_none())
                 .and_then(|peer| Some(peer.link()?.id)),
         }
     }
@@ -153,7 +153,7 @@ impl Replicas {
         to: &ReplicaTarget,
         ReplicaPiece { number, bytes, is_last }: ReplicaPiece<'_>,
     ) -> bool {
-        self.context.send_once(
+        self.context.send_replica_message_once(
             &to.keeper,
             &ReplicaMessage::Piece(ReplicaBatchPiece { series: to.series, number, bytes, is_last }),
         );
@@ -170,13 +170,13 @@ impl Replicas {
     }
 
     /// Notes whether this node's replica is complete, so that acknowledgements to clients wait for the keeper.
-    pub fn note_whole(&self, is_whole: bool) {
+    pub fn set_own_replica_complete(&self, is_whole: bool) {
         let mut own = self.own.lock();
         own.is_whole = is_whole && own.keeper.is_some();
     }
 
     /// Returns whether the keeper is in another site. Acknowledgements to clients do not wait for such a keeper.
-    pub fn is_keeper_far(&self) -> bool {
+    pub fn is_keeper_in_other_site(&self) -> bool {
         let keeper = self.own.lock().keeper.clone();
         keeper.is_some_and(|keeper| self.context.is_far(&keeper.name))
     }
@@ -187,13 +187,13 @@ impl Replicas {
     }
 
     /// Tells a node whose replica is kept here how many bytes of its history records fit on this node.
-    pub fn tell_room_for_records(&self, to: &IncarnationId, bytes: usize) {
+    pub fn send_history_capacity(&self, to: &IncarnationId, bytes: usize) {
         if self.context.protocol_of(to) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS) {
             self.context.tell(to, &CustodyMessage::RoomForRecords(bytes as u64));
         }
     }
 
-    pub(super) fn handle_room_for_records(&self, from: &IncarnationId, bytes: u64) {
+    pub(super) fn handle_history_capacity(&self, from: &IncarnationId, bytes: u64) {
         let mut own = self.own.lock();
         if own.keeper.as_ref() == Some(from) {
             own.room_for_records = bytes.try_into().ok();
@@ -202,7 +202,7 @@ impl Replicas {
 
     /// Returns the keeper's limit for this node's history records in bytes, if the keeper has sent one since the last
     /// call.
-    pub fn take_room_for_records(&self) -> Option<usize> {
+    pub fn take_keeper_history_capacity(&self) -> Option<usize> {
         self.own.lock().room_for_records.take()
     }
 
@@ -225,13 +225,13 @@ impl Replicas {
             // A keeper that refuses is not silent, so it may be chosen again for the next replica.
             self.own.lock().silent = None;
             self.handle_ack(series, REPLICA_REFUSED_SENTINEL, false);
-            self.context.host.want_batch();
+            self.context.host.request_save();
         }
     }
 
     /// Returns this node's keeper if it is reachable and has everything: this node's own state, and the replicas that
     /// this node holds of unreachable nodes.
-    pub(super) fn whole_keeper(&self) -> Option<IncarnationId> {
+    pub(super) fn keeper_with_complete_replica(&self) -> Option<IncarnationId> {
         let is_there = |node: &IncarnationId| self.context.answers(node) && self.context.is_reachable(node);
         let keeper = {
             let own = self.own.lock();
@@ -245,7 +245,7 @@ impl Replicas {
 
     /// Returns the state of this node's keeper. Chooses a new keeper if the current one is gone or silent, or another
     /// node is better suited. Returns `None` if no node can be the keeper.
-    pub fn keeper(&self, scope: ReplicaScope) -> Option<OwnKeeperState> {
+    pub fn check_or_choose_keeper(&self, scope: ReplicaScope) -> Option<OwnKeeperState> {
         let now = clock::now();
         let (present, silent, may_resume) = {
             let mut own = self.own.lock();
@@ -263,7 +263,7 @@ impl Replicas {
             }
             own.reviewed_at = Some(now);
         }
-        let mut able = self.able_keepers();
+        let mut able = self.eligible_keepers();
         let silent =
             silent.filter(|(_, since)| now < *since + SILENT_KEEPER_COOLDOWN).map(|(silent, _)| silent);
         able.retain(|target| Some(&target.incarnation_id) != silent.as_ref());
@@ -301,14 +301,14 @@ impl Replicas {
             !is_replaced && self.sets.node().member_state(keeper).is_some_and(|it| it != MemberState::Stopped)
         };
         if chosen.is_none() && may_resume && present.as_ref().is_some_and(may_return) {
-            self.withdraw_keeper();
+            self.announce_replica_incomplete();
             return Some(OwnKeeperState::Silent);
         }
         self.begin_replica(scope, chosen, present.is_some())
     }
 
     /// Announces that the keeper of the sessions does not have everything any more.
-    fn withdraw_keeper(&self) {
+    fn announce_replica_incomplete(&self) {
         if let Some(former) =
             self.transport.announced().remove(KEEPER_NAME_KEY).filter(|name| !name.is_empty())
         {
@@ -324,12 +324,12 @@ impl Replicas {
         had_keeper: bool,
     ) -> Option<OwnKeeperState> {
         self.begin_replica_anew();
-        self.withdraw_keeper();
+        self.announce_replica_incomplete();
         if had_keeper || keeper.is_some() {
-            self.transport.announce(scope.key(), String::new());
+            self.transport.announce(scope.keeper_gossip_key(), String::new());
         }
         let (keeper, me) = (keeper?, self.context.me());
-        let may_resume = self.context.is_understood(&keeper);
+        let may_resume = self.context.is_protocol_compatible(&keeper);
         tracing::debug!(%keeper, "a new replica is started");
         let mut own = self.own.lock();
         own.silent.take_if(|(silent, _)| *silent == keeper);
@@ -356,26 +356,26 @@ impl Replicas {
 
     /// Returns whether this node may leave only after a keeper has its replica. The remaining nodes would never learn
     /// of a loss.
-    pub fn must_hand_over(&self) -> bool {
+    pub fn needs_keeper_before_leaving(&self) -> bool {
         let peers = &self.context.peers;
         let is_needed = !self.sets.all_others_are_leaving()
-            || !peers.far_nodes().is_empty()
+            || !peers.nodes_of_other_sites().is_empty()
             || peers.all().iter().any(|peer| peer.backlog(clock::now()).messages > 0);
         is_needed && self.own.lock().scope == Some(ReplicaScope::Sessions)
     }
 
     /// Returns the nodes that can keep a replica.
-    fn able_keepers(&self) -> Vec<DrainTarget> {
+    fn eligible_keepers(&self) -> Vec<DrainTarget> {
         let mut able = self.handovers.drain_targets();
         let is_leaving = self.own.lock().is_leaving;
         let may_cross = is_leaving || self.context.site().copies_across && !self.has_peers_in_site();
         able.retain(|target| may_cross || !self.context.is_far(&target.incarnation_id.name));
-        able.retain(|target| self.context.is_understood(&target.incarnation_id));
+        able.retain(|target| self.context.is_protocol_compatible(&target.incarnation_id));
         able
     }
 
     /// Tells all nodes that this node's replica is complete, and which keeper has it.
-    pub fn name_keeper(&self, scope: ReplicaScope) {
+    pub fn announce_replica_complete(&self, scope: ReplicaScope) {
         let (keeper, series) = {
             let own = self.own.lock();
             (own.keeper.clone(), own.series)
@@ -384,13 +384,13 @@ impl Replicas {
         tracing::debug!(%keeper, series, "the replica is complete");
         self.context.tell_all(&CustodyMessage::Complete(series));
         self.transport.announce(LAST_COMPLETE_REPLICA_KEY, series.to_string());
-        self.transport.announce(scope.key(), keeper.name.to_string());
+        self.transport.announce(scope.keeper_gossip_key(), keeper.name.to_string());
     }
 
     /// Returns whether the keeper has everything that this node is responsible for, or no node could be the keeper.
     pub fn is_whole(&self) -> bool {
-        self.whole_keeper().is_some()
-            || !self.able_keepers().iter().any(|it| self.context.answers(&it.incarnation_id))
+        self.keeper_with_complete_replica().is_some()
+            || !self.eligible_keepers().iter().any(|it| self.context.answers(&it.incarnation_id))
     }
 
     /// Returns the name of the keeper that has a complete replica of the given incarnation, as far as is known here.
@@ -399,7 +399,7 @@ impl Replicas {
             return self.context.members.published_by(incarnation_id).keepers.present;
         }
         let has_sessions = self.own.lock().scope == Some(ReplicaScope::Sessions);
-        self.whole_keeper()
+        self.keeper_with_complete_replica()
             .filter(|_| has_sessions && !self.awaits_keeper())
             .map(|keeper| keeper.name.to_string())
     }

@@ -37,7 +37,7 @@ impl Replicas {
     }
 
     /// Waits until the other nodes of the site have complete replicas without this node, which is stopping.
-    pub async fn await_whole(&self) {
+    pub async fn await_peer_replicas_complete(&self) {
         let (mut asker, mut stopping) = (
             PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT),
             ReplicationWaitOnStop::new(clock::now()),
@@ -46,8 +46,8 @@ impl Replicas {
             asker.next_round().await;
             let mut mates = self.context.reachable();
             mates.retain(|it| !self.context.is_far(&it.name));
-            let answers = asker.ask_with_own(&mates, &CustodyQuestion::Stops).await;
-            let left = Vec::from_iter(self.context.work_left());
+            let answers = asker.ask_nodes_and_self(&mates, &CustodyQuestion::Stops).await;
+            let left = Vec::from_iter(self.context.session_work_left_by_node());
             if stopping.handle_round(&answers, &left, self.context.reaches_all(), clock::now()) {
                 return;
             }
@@ -57,7 +57,7 @@ impl Replicas {
     /// Asks the keeper to take over the remaining state of this node, which leaves. Waits until the moved sessions have
     /// all messages that were sent to this node, whose routes must stay until then. Call this when the keeper has the
     /// last batch.
-    pub async fn hand_over(&self) {
+    pub async fn hand_over_to_keeper(&self) {
         let question = CustodyQuestion::TakeOver(self.context.name_of_node().clone());
         let (mut asker, mut takeover) =
             (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), DepartedNodeTakeover::default());
@@ -71,14 +71,14 @@ impl Replicas {
     /// Removes a node that will not come back from the cluster, as if it had left. Its keeper takes over first. Any
     /// unreachable member may be that keeper, so this waits until each is back or is being forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
-        if self.possible_keepers(name).iter().any(|it| self.sets.member_answers(it) == Some(false)) {
+        if self.possible_keepers(name).iter().any(|it| self.sets.is_member_responsive(it) == Some(false)) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and run `rumormq forget` again if this node restarts first");
         }
         let (mut asker, mut takeover) =
             (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), DepartedNodeTakeover::default());
         loop {
             asker.next_round().await;
-            if self.sets.member_answers(name) != Some(false) {
+            if self.sets.is_member_responsive(name) != Some(false) {
                 return;
             }
             if takeover.is_over() {
@@ -87,7 +87,7 @@ impl Replicas {
             let answers = asker.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
             takeover.handle_round(&answers, &self.origins_in(&answers), &self.possible_keepers(name));
         }
-        self.report_forgotten(name, takeover.had_replica() && self.have_sessions());
+        self.report_forgotten_member_losses(name, takeover.had_replica() && self.are_sessions_replicated());
         asker.ask_all::<ForgetMemberAnswer>(&CustodyQuestion::Forget(name.clone())).await;
         while self.sets.node().withdraws(name) {
             asker.next_round().await;
@@ -95,9 +95,9 @@ impl Replicas {
     }
 
     /// Reports what is lost with a forgotten member. `had_replica` says whether a keeper has just taken over its sessions.
-    fn report_forgotten(&self, name: &NodeName, had_replica: bool) {
+    fn report_forgotten_member_losses(&self, name: &NodeName, had_replica: bool) {
         let Replicas { context, sets, .. } = self;
-        let starts = sets.starts_of(name);
+        let starts = sets.incarnations_of_node(name);
         // A keeper that was unreachable for a time lacks the newest sessions. It has claimed all others by now, so the
         // lost ones are known once this node has converged.
         let is_known = !had_replica || sets.node().converged();
@@ -111,15 +111,15 @@ impl Replicas {
                 lost_sessions::notify_origins_of_lost_sessions(context, sets, &self.streams, name);
             }
         }
-        self.report_forgotten_starts(name);
-        sets.share_losses(clock::now());
+        self.report_forgotten_incarnations(name);
+        sets.replicate_loss_report(clock::now());
     }
 
     /// Returns the other members that may have a replica of a node, and are not to be forgotten themselves.
     fn possible_keepers(&self, of: &NodeName) -> BTreeSet<NodeName> {
         let (now, mut members) = (clock::now(), self.sets.other_members());
         // A node's keeper is in the same site, unless the node has announced a keeper in another site.
-        let starts = self.sets.starts_of(of);
+        let starts = self.sets.incarnations_of_node(of);
         let named: Vec<_> =
             starts.iter().filter_map(|it| self.context.members.published_by(it).keepers.present).collect();
         members.retain(|name| {

@@ -72,11 +72,11 @@ impl<'a> PeerQuestionRounds<'a> {
 
     /// Asks all nodes that can be reached, and this one.
     pub async fn ask_all<A: CustodyAnswer>(&mut self, question: &CustodyQuestion) -> RoundAnswers<A> {
-        self.ask_with_own(&self.replicas.context.reachable(), question).await
+        self.ask_nodes_and_self(&self.replicas.context.reachable(), question).await
     }
 
     /// Asks `nodes` the question, then answers it on this node, too. Returns all answers.
-    pub async fn ask_with_own<A: CustodyAnswer>(
+    pub async fn ask_nodes_and_self<A: CustodyAnswer>(
         &mut self,
         nodes: &[IncarnationId],
         question: &CustodyQuestion,
@@ -99,7 +99,7 @@ impl<'a> PeerQuestionRounds<'a> {
             (context.number(), mpsc::channel(UNREAD_ANSWERS_PER_NODE_MAX * nodes.len().max(1)));
         let send = |to: &IncarnationId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
         let way_to = |to: &IncarnationId| match context.peers.link_to(&to.name).and(context.way_to(to)) {
-            _ if !context.answers(to) || !context.is_understood(to) => QuestionPath::Silent,
+            _ if !context.answers(to) || !context.is_protocol_compatible(to) => QuestionPath::Silent,
             Some((link, route)) => QuestionPath::Link(link, route),
             None => QuestionPath::Indirect,
         };

@@ -53,7 +53,7 @@ impl Replicas {
             replica.pieces += 1;
             replica.batch.extend_from_slice(bytes);
             if is_last {
-                let taken = self.context.host.take_replica(
+                let taken = self.context.host.store_replica_batch(
                     from,
                     series,
                     replica.batches == 0,
@@ -71,7 +71,7 @@ impl Replicas {
         match is_refused {
             true => self.context.tell(from, &CustodyMessage::Refused(series)),
             // Acknowledges only the pieces that arrived without a gap. If one was lost, the sender repeats the batch.
-            false => self.context.send_once(
+            false => self.context.send_replica_message_once(
                 from,
                 &ReplicaMessage::Ack(series, pieces, self.context.host.lacks_blocks(from, series)),
             ),

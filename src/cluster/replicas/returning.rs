@@ -28,63 +28,63 @@ const GOSSIPED_AWAITED_KEEPERS_MAX: usize = 4;
 impl Replicas {
     /// Notes that the node has found its sessions on its disk. Call this before the node communicates with others.
     pub fn note_restored(&self) {
-        self.note(NodeLifecycle::handle_restored);
+        self.update_lifecycle(NodeLifecycle::handle_restored);
     }
 
     /// Waits until the sessions of this node's earlier incarnations are accounted for, and all replicas are whole
     /// again, at most for `join_grace` without progress. After that, another node can be stopped. Call this when the
     /// node has the state of its peers.
-    pub async fn await_serving(self: &Arc<Self>) {
+    pub async fn await_recovery_and_replicas(self: &Arc<Self>) {
         let context = &self.context;
         let reaches_any = !context.reachable().is_empty();
-        self.note(|life| life.handle_synced(reaches_any, clock::now()));
+        self.update_lifecycle(|life| life.handle_synced(reaches_any, clock::now()));
         self.transport.spawn(run(self.clone()));
         let is_serving = || {
             // Waits for two kinds of gossip. Without the cluster's age, a node that is killed now would take the next
             // cluster that it meets for its own. And a peer is sent all messages until it has announced that it has its
             // sessions.
-            let are_missing = self.age.awaits_announcement(context)
-                || !context.config.known.is_empty() && context.lacks_announcements();
+            let are_missing = self.age.awaits_peer_founding_time(context)
+                || !context.config.known.is_empty() && context.lacks_member_announcements();
             // Members whose routes are unknown are counted separately, because they become peers only when this node
             // begins to serve.
-            let has_peers =
-                !context.peers.all().is_empty() || !self.sets.unknown_members(clock::now()).is_empty();
+            let has_peers = !context.peers.all().is_empty()
+                || !self.sets.members_with_unknown_routes(clock::now()).is_empty();
             self.poll(|life| life.handle_announcements(are_missing, has_peers, clock::now()));
             context.phase() >= NodePhase::Serving
         };
         context.custody_news.wait_until(is_serving).await;
-        self.review_life(clock::now());
+        self.review_lifecycle(clock::now());
     }
 
-    /// Returns whether [`Replicas::review_life`] may have work even if the topology stays as it is.
-    pub(in crate::cluster) fn has_life_to_review(&self) -> bool {
+    /// Returns whether [`Replicas::review_lifecycle`] may have work even if the topology stays as it is.
+    pub(in crate::cluster) fn needs_lifecycle_review(&self) -> bool {
         self.context.phase() < NodePhase::Serving
             || self.age.founded().is_none()
             || self.age.has_to_ask()
-            || self.settlement() == RecoveryStage::Alone && !self.context.reachable().is_empty()
+            || self.recovery_stage() == RecoveryStage::Alone && !self.context.reachable().is_empty()
     }
 
     /// Reports changes in the cluster, such as the first reachable peer, to this node's lifecycle state machine.
-    pub(in crate::cluster) fn review_life(&self, now: Instant) {
-        let was_emptied = self.life.lock().was_emptied();
+    pub(in crate::cluster) fn review_lifecycle(&self, now: Instant) {
+        let was_emptied = self.life.lock().has_lost_disk_state();
         self.age.review(was_emptied, &self.context, &self.transport);
         if self.context.phase() < NodePhase::Serving {
-            let left = self.context.work_left().collect();
-            self.poll(|life| life.handle_work(left, now));
+            let left = self.context.session_work_left_by_node().collect();
+            self.poll(|life| life.handle_replication_work_left(left, now));
         }
-        if self.settlement() == RecoveryStage::Alone && !self.context.reachable().is_empty() {
-            self.note(|life| life.handle_peer(now));
+        if self.recovery_stage() == RecoveryStage::Alone && !self.context.reachable().is_empty() {
+            self.update_lifecycle(|life| life.handle_peer(now));
             self.has_rounds.notify_one();
         }
         if self.age.has_to_ask() {
-            self.advance(|life| life.handle_late_join(now));
+            self.advance_lifecycle(|life| life.handle_late_join(now));
             self.has_rounds.notify_one();
         }
     }
 
     /// Notes that the node stops or leaves.
     pub fn note_stopping(self: &Arc<Self>) {
-        self.note(NodeLifecycle::handle_stop);
+        self.update_lifecycle(NodeLifecycle::handle_stop);
         self.transport.spawn(self.clone().probe_replicated_nodes());
     }
 
@@ -95,15 +95,15 @@ impl Replicas {
 
     /// Adds a route for all topics while this node waits for a keeper, which may have sessions with unknown
     /// subscriptions. Call this when any node starts or this one ends.
-    pub fn ask_for_all_topics(&self) {
+    pub fn route_all_while_awaiting_keeper(&self) {
         if self.awaits_keeper() {
-            self.advance(NodeLifecycle::handle_routes_in_doubt);
+            self.advance_lifecycle(NodeLifecycle::handle_routes_in_doubt);
         }
     }
 
     /// Returns whether the node belongs to a cluster, and has reached no member of it since its start.
     fn awaits_first_peer(&self) -> bool {
-        self.settlement() == RecoveryStage::Alone
+        self.recovery_stage() == RecoveryStage::Alone
             && !self.context.has_links()
             && !self.transport.is_cluster_of_one()
     }
@@ -111,7 +111,7 @@ impl Replicas {
     /// Returns whether this node may have had sessions before its restart that it knows nothing of now. A client that
     /// has abandoned a CONNECT during the start must then not get Session Present on its next CONNECT.
     pub fn may_lack_sessions(&self, now: Instant) -> bool {
-        match self.settlement() {
+        match self.recovery_stage() {
             RecoveryStage::Done => self.life.lock().has_just_lost_sessions(now),
             _ => self.awaits_first_peer() || self.sets.is_unknown(self.context.name_of_node()),
         }
@@ -126,7 +126,7 @@ impl Replicas {
     }
 
     /// Tells a keeper that asks for it what this node has of its earlier incarnations.
-    pub(super) fn tell_returned(&self, keeper: &IncarnationId) {
+    pub(super) fn send_disk_state_to_keeper(&self, keeper: &IncarnationId) {
         if self.transport.is_ready() {
             self.context.tell(keeper, &CustodyMessage::Ask(0, CustodyQuestion::Returned(self.disk_state())));
         }
@@ -136,7 +136,7 @@ impl Replicas {
     /// the current one, `settled`. The member has recovered while it could not reach this node, and does not know of
     /// them.
     pub(in crate::cluster) fn report_lost_between(&self, found: Incarnation, settled: &IncarnationId) {
-        let mut lost = self.sets.starts_of(&settled.name);
+        let mut lost = self.sets.incarnations_of_node(&settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
         if !self.gaps.is_news(&lost) {
             return;
@@ -144,7 +144,7 @@ impl Replicas {
         let (evidence, mut is_any_lost) = (self.evidence_about(&settled.name), found.0 == 0);
         // If `found` is 0, the member has reported its lost incarnations itself.
         for (start, evidence) in evidence.iter().filter(|(start, _)| found.0 > 0 && lost.contains(start)) {
-            self.context.report_end(start, evidence, DiskStateCompleteness::Missing);
+            self.context.report_incarnation_data_loss(start, evidence, DiskStateCompleteness::Missing);
             is_any_lost |= evidence.possible_loss(DiskStateCompleteness::Missing).is_some();
         }
         if is_any_lost && lost.iter().any(|it| !self.sets.persistent_sessions_of(it).is_empty()) {
@@ -154,31 +154,31 @@ impl Replicas {
 
     /// Applies `change` to the lifecycle state machine, and carries out the resulting steps. Other tasks see the new
     /// phase only after these steps.
-    fn advance(&self, change: impl FnOnce(&mut NodeLifecycle) -> Vec<LifecycleStep>) {
+    fn advance_lifecycle(&self, change: impl FnOnce(&mut NodeLifecycle) -> Vec<LifecycleStep>) {
         let _in_order = self.life_steps.lock();
         let steps = change(&mut self.life.lock());
         self.context.activity.note_if(|| !steps.is_empty());
-        steps.into_iter().for_each(|step| self.carry_out(step, clock::now()));
-        self.context.show_phase(self.life.lock().phase());
+        steps.into_iter().for_each(|step| self.run_lifecycle_step(step, clock::now()));
+        self.context.set_lifecycle_phase(self.life.lock().phase());
     }
 
-    /// Like [`Replicas::advance`], but does nothing while another task carries out lifecycle steps. The caller must try
+    /// Like [`Replicas::advance_lifecycle`], but does nothing while another task carries out lifecycle steps. The caller must try
     /// again.
     fn poll(&self, change: impl FnOnce(&mut NodeLifecycle) -> Vec<LifecycleStep>) {
         if !self.life_steps.is_locked() {
-            self.advance(change);
+            self.advance_lifecycle(change);
         }
     }
 
     /// Applies a change that results in no steps to the lifecycle state machine.
-    fn note(&self, change: impl FnOnce(&mut NodeLifecycle)) {
-        self.advance(|life| {
+    fn update_lifecycle(&self, change: impl FnOnce(&mut NodeLifecycle)) {
+        self.advance_lifecycle(|life| {
             change(life);
             Vec::new()
         });
     }
 
-    fn carry_out(&self, step: LifecycleStep, now: Instant) {
+    fn run_lifecycle_step(&self, step: LifecycleStep, now: Instant) {
         let Replicas { context, sets, streams, transport, .. } = self;
         match step {
             LifecycleStep::AwaitKeepers(names, begins) => {
@@ -194,7 +194,7 @@ impl Replicas {
                 transport.announce(AWAITED_KEEPERS_KEY, text);
             }
             LifecycleStep::RouteAllTopics(true) => {
-                _ = sets.add_interest(&[TopicFilter::everything().into()], &[], true, now)
+                _ = sets.add_subscriber_routes(&[TopicFilter::everything().into()], &[], true, now)
             }
             LifecycleStep::RouteAllTopics(false) => {
                 sets.remove_interest(&[TopicFilter::everything().into()], now)
@@ -210,26 +210,26 @@ impl Replicas {
             LifecycleStep::Settle => {
                 tracing::debug!("the earlier starts of this node are settled");
                 let (me, origins) = (context.me(), context.reachable().iter().map(origin_id_of).collect());
-                streams.inbound().note_settled(&me, origins);
+                streams.inbound().note_reachable_at_recovery(&me, origins);
                 context.tell_all(&CustodyMessage::Settled);
                 transport.announce(RECOVERY_STATUS_KEY, String::new());
             }
             LifecycleStep::Release(needs) => {
                 streams.inbound().release(&needs);
                 if !needs.contains(&streams.number()) {
-                    sets.unroute_earlier_starts();
+                    sets.unroute_earlier_incarnations();
                 }
             }
             LifecycleStep::WarnOfReplicas => tracing::warn!(
                 "clients are let in before all sessions have a replica again: check that session_copies is 2 on all nodes before you stop another one"
             ),
             LifecycleStep::KeepForUnknown => {
-                sets.route_to_unknown(&sets.unknown_members(now), now);
-                let (mut members, awaited) = (transport.known_peers(), sets.with_routes_to_come(now));
+                sets.add_catch_all_if_routes_unknown(&sets.members_with_unknown_routes(now), now);
+                let (mut members, awaited) = (transport.known_peers(), sets.members_with_routes_pending(now));
                 members.retain(|member| awaited.contains(&member.name));
-                sets.route_to_unknown(&members, now);
+                sets.add_catch_all_if_routes_unknown(&members, now);
             }
-            LifecycleStep::KeepForEarlier => sets.route_to_earlier_starts(),
+            LifecycleStep::KeepForEarlier => sets.route_to_earlier_incarnations(),
         }
     }
 
@@ -237,7 +237,7 @@ impl Replicas {
     /// asked to do that if possible, because WAN links never send a site its own claims.
     fn report_lost_sessions(&self, found: RecoveredIncarnations, has_earlier_start: bool) {
         let (me, Replicas { context, sets, transport, .. }) = (self.context.me(), self);
-        self.report_own_starts();
+        self.report_own_incarnation_losses();
         if !has_earlier_start {
             let last = found.taken.iter().chain(&found.stored).map(|start| start.incarnation.0).max();
             transport.announce(LAST_FOUND_INCARNATION_KEY, last.unwrap_or(1).to_string());
@@ -249,7 +249,7 @@ impl Replicas {
         match context
             .reachable()
             .iter()
-            .filter(|it| context.is_understood(it))
+            .filter(|it| context.is_protocol_compatible(it))
             .min_by_key(|it| it.incarnation)
         {
             Some(oldest) => context.tell(oldest, &CustodyMessage::Accounted(found, self.disk_state())),
@@ -257,7 +257,7 @@ impl Replicas {
         }
     }
 
-    fn outlook(&self, answers: &RoundAnswers<RecoveryAnswer>, now: Instant) -> RecoveryView {
+    fn recovery_view(&self, answers: &RoundAnswers<RecoveryAnswer>, now: Instant) -> RecoveryView {
         let Replicas { context, sets, .. } = self;
         let (reachable, me) = (context.reachable(), context.me());
         let incarnation_ids: Vec<IncarnationId> = sets.node().replicas().cloned().collect();
@@ -283,7 +283,7 @@ impl Replicas {
                 .iter()
                 .any(|of| sets.is_unknown(&of.name) && !sets.knows_routes_of(&of.name, now)),
             stored: self.disk_state().batches.into_iter().map(|(start, _)| start).max(),
-            replicates_sessions: self.have_sessions(),
+            replicates_sessions: self.are_sessions_replicated(),
         }
     }
 }
@@ -294,7 +294,7 @@ async fn run(replicas: Arc<Replicas>) {
     let mut asker = PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::PROMPT);
     loop {
         asker.next_round().await;
-        if !replicas.life.lock().poll_round() {
+        if !replicas.life.lock().poll_recovery_round() {
             replicas.has_rounds.notified().await;
             asker = PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::PROMPT);
             continue;
@@ -305,13 +305,13 @@ async fn run(replicas: Arc<Replicas>) {
         let now = clock::now();
         // Replicas stay within their site, so this node does not wait for those of other sites to become complete.
         answers.others.iter_mut().for_each(|(from, it)| it.is_whole |= replicas.context.is_far(&from.name));
-        replicas.sets.note_former_groups(answers.all().flat_map(|it| it.groups.clone()));
-        answers.all().for_each(|it| replicas.sets.route_to_unknown(&it.unknown, now));
+        replicas.sets.note_groups_of_unknown_members(answers.all().flat_map(|it| it.groups.clone()));
+        answers.all().for_each(|it| replicas.sets.add_catch_all_if_routes_unknown(&it.unknown, now));
         if joins_late && answers.are_complete() && !answers.asked.is_empty() {
             replicas.age.handle_answered();
         }
-        let outlook = replicas.outlook(&answers, now);
-        replicas.advance(|life| life.handle_round(&answers, outlook, now));
+        let outlook = replicas.recovery_view(&answers, now);
+        replicas.advance_lifecycle(|life| life.handle_round(&answers, outlook, now));
         replicas.context.activity.note();
         replicas.context.custody_news.notify();
         tracing::trace!(target: "rumormq::custody", machine = "return", state = replicas.life.lock().state());

@@ -31,7 +31,7 @@ impl PartitionTimes {
     }
 
     /// Notes that a member cannot be reached.
-    pub fn handle_apart(&mut self, now: Instant) {
+    pub fn handle_member_unreachable(&mut self, now: Instant) {
         let since = self.apart.take().filter(|time| now < time.end).map_or(now, |time| time.start);
         self.apart = Some(since..now + PUBLISHED_WILLS_NOTICE_WITHIN);
     }
@@ -43,7 +43,7 @@ impl PartitionTimes {
 
     /// Returns whether a current or just healed partition has lasted so long that a keeper may have taken over this
     /// node's state.
-    pub fn was_long(&self, now: Instant) -> bool {
+    pub fn may_have_caused_takeover(&self, now: Instant) -> bool {
         self.apart.as_ref().is_some_and(|time| now < time.end && time.end >= time.start + Keeper::TAKE_AFTER)
     }
 }

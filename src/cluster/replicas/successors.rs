@@ -33,8 +33,8 @@ pub async fn release_ended_nodes_messages(replicas: Arc<Replicas>) {
     let mut of_heirs = (0, UnneededRoundsByOrigin::default());
     let read = || {
         (
-            streams.leftovers(|to| sets.has_left(to)),
-            streams.inbound().new_origins(),
+            streams.mark_streams_to_departed_nodes(|to| sets.has_left(to)),
+            streams.inbound().origins_keeping_all_forwards(),
             // A node that has just started has no peer yet for the members that it remembers.
             context.reaches_all() && replicas.possible_heirs(None).is_some(),
             sets.doubts(),
@@ -62,13 +62,13 @@ pub async fn release_ended_nodes_messages(replicas: Arc<Replicas>) {
                 origins,
                 needed,
             );
-            streams.drop_leftovers(name, &unneeded);
+            streams.drop_streams_to_departed_node(name, &unneeded);
         }
         if !new.is_empty() {
             let answers =
                 asker.ask_all::<RecoveryAnswer>(&CustodyQuestion::Returned(replicas.disk_state())).await;
             let needed = answers.confirmed_needs(&replicas.life.lock().needing());
-            streams.inbound().end_new(&unneeded_origins_after_round(
+            streams.inbound().let_origins_delete_forwards(&unneeded_origins_after_round(
                 "successors",
                 rounds.entry(me.clone()).or_default(),
                 &new,
@@ -99,8 +99,8 @@ async fn ask_for_heirs(
         return;
     }
     let answers =
-        asker.ask_with_own::<HeirSearchAnswer>(&Vec::from_iter(members), &CustodyQuestion::Heirs).await;
-    let (known, me) = (replicas.sets.presence(clock::now()).heirs, replicas.context.me());
+        asker.ask_nodes_and_self::<HeirSearchAnswer>(&Vec::from_iter(members), &CustodyQuestion::Heirs).await;
+    let (known, me) = (replicas.sets.origin_presence(clock::now()).heirs, replicas.context.me());
     let heirs = answers.others.iter().chain(answers.own.iter().map(|own| (&me, own)));
     let named = heirs.flat_map(|(heir, answer)| answer.origins.iter().map(move |origin| (*origin, heir)));
     let unannounced = named.filter(|(origin, heir)| known.get(origin).is_none_or(|it| !it.contains(heir)));
@@ -145,7 +145,8 @@ impl Replicas {
                 && !self.sets.has_left(name)
                 && site.as_ref().is_none_or(|site| *site == self.context.site_of(name))
         });
-        let can_answer = |it: &IncarnationId| self.context.is_reachable(it) && self.context.is_understood(it);
+        let can_answer =
+            |it: &IncarnationId| self.context.is_reachable(it) && self.context.is_protocol_compatible(it);
         names.iter().map(|name| self.context.peers.destination(name.as_str()).filter(can_answer)).collect()
     }
 }

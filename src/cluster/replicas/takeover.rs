@@ -22,17 +22,17 @@ const PUBLISHED_WILLS_PER_NOTICE_MAX: usize = 1000;
 impl Replicas {
     /// Handles a node's acknowledgement that it knows of the `wills` published from its replica. `is_whole` says
     /// whether it also acknowledges the takeover of that replica.
-    pub(super) fn handle_told(&self, replica: ReplicaId, wills: &[u64], is_whole: bool) {
+    pub(super) fn handle_takeover_notice_ack(&self, replica: ReplicaId, wills: &[u64], is_whole: bool) {
         self.context.host.forget_published(replica, wills);
         if is_whole {
-            self.context.host.change_replica(replica, |head| head.has_to_report = false);
+            self.context.host.update_replica_head(replica, |head| head.has_to_report = false);
         }
     }
 
     /// Takes over the sessions of a replica, a few at a time, and then the rest of it. Returns whether its time has run
     /// out.
     pub(super) fn take_over(&self, replica: &ReplicaSummary, now: Instant) -> bool {
-        if self.sets.awaits_announcements(now) {
+        if self.sets.awaits_new_member_gossip(now) {
             return false;
         }
         let (host, began) = (&self.context.host, clock::now());
@@ -44,8 +44,8 @@ impl Replicas {
             else {
                 continue;
             };
-            if self.sets.discards_below(&client) > replicated.claim {
-                host.forget_replicated(replica.id, &client);
+            if self.sets.sessions_discarded_below(&client) > replicated.claim {
+                host.drop_replicated_session(replica.id, &client);
                 continue;
             }
             // If another node has claimed the session with this stamp or a later one, this keeper does not claim it,
@@ -54,7 +54,7 @@ impl Replicas {
                 claim.stamp > replicated.claim
                     || claim.stamp == replicated.claim && claim.owner != replica.head.of
             });
-            if self.context.continue_session(&replicated, replicated.claim, &client) {
+            if self.context.restore_session_from_replica(&replicated, replicated.claim, &client) {
                 if !is_claimed {
                     let connected =
                         host.connection(&client).map_or(replicated.connected, |(connected, _)| connected);
@@ -73,7 +73,7 @@ impl Replicas {
         }
         if host.replicated_clients(replica.id, 1).is_empty() {
             tracing::debug!(of = %replica.head.of, "the sessions in the replica are taken over");
-            self.note_taken(&replica.head.of, now);
+            self.record_replica_takeover(&replica.head.of, now);
             host.take_rest(replica.id);
             self.sets.review_heirs();
         }
@@ -81,7 +81,7 @@ impl Replicas {
     }
 
     /// Tells the present incarnation of a replica's node what was taken from the replica.
-    pub(super) fn tell_taken(
+    pub(super) fn send_takeover_notice(
         &self,
         to: &IncarnationId,
         replica: &ReplicaSummary,
@@ -100,11 +100,11 @@ impl Replicas {
         }
         let numbers: Vec<u64> = notice.wills.iter().map(|(number, ..)| *number).collect();
         self.handle_taken(notice);
-        self.handle_told(replica.id, &numbers, true);
+        self.handle_takeover_notice_ack(replica.id, &numbers, true);
     }
 
     /// Disconnects the clients whose wills any keeper has published, so that they announce themselves again.
-    pub(super) fn end_published_wills(&self, now: Instant) {
+    pub(super) fn disconnect_if_will_published(&self, now: Instant) {
         let (starts, scope) = {
             let own = self.own.lock();
             (own.incarnations.clone(), own.scope)
@@ -112,16 +112,16 @@ impl Replicas {
         let published = starts.iter().filter_map(|start| self.sets.wills_published(start)).max();
         let is_news = std::mem::replace(&mut *self.ended_wills.lock(), published) != published;
         if let Some((claim, delay)) = published.filter(|_| is_news) {
-            self.context.host.end_wills(claim, delay, scope != Some(super::ReplicaScope::Sessions));
+            self.context.host.drop_wills_up_to(claim, delay, scope != Some(super::ReplicaScope::Sessions));
         }
         // After a long partition, only the retained messages may show which wills were published: the keeper has
         // dropped the replica.
-        if self.sets.had_long_absence(now) && self.sets.has_met_lately(now) {
+        if self.sets.had_long_unreachable_member(now) && self.sets.has_just_met_member(now) {
             self.is_reuniting.store(true, Ordering::Relaxed);
         } else if self.is_reuniting.load(Ordering::Relaxed) && self.sets.has_converged() {
             self.is_reuniting.store(false, Ordering::Relaxed);
             self.context.activity.note();
-            self.context.host.end_retained_wills(now);
+            self.context.host.drop_wills_already_retained(now);
         }
     }
 
@@ -135,23 +135,24 @@ impl Replicas {
         let is_own = self.own.lock().incarnations.contains(&of);
         // If the replica was of this running process, rows for sinks are kept. Their publishers are still here, and
         // their next rows must not overtake those that the keeper has.
-        self.shared
-            .with_backlogs(|it| it.remove_places(&shares, |key| is_own && SinkBacklogKeys::is_of_rows(key)));
+        self.shared.with_backlogs(|it| {
+            it.remove_position_ranges(&shares, |key| is_own && SinkBacklogKeys::is_row_backlog(key))
+        });
         // Skips the forwards that the replica's sessions have already received. An old disk may still have those of an
         // ended origin, and they must not be delivered twice.
         for (origin, position) in positions.iter().filter(|(origin, _)| !self.context.is_reachable(origin)) {
             self.streams.inbound().stream(origin).lock().skip(position.sequence.min(u64::MAX / 2));
         }
         match whole {
-            Some((through, _)) if is_own => host.drop_delayed(through, false),
+            Some((through, _)) if is_own => host.drop_delayed_messages(through, false),
             Some((_, outdated)) if outdated > SupersededDiskData::Nothing => {
                 host.drop_restored_wills();
                 if outdated >= SupersededDiskData::Delayed {
-                    host.drop_delayed(u64::MAX, true);
+                    host.drop_delayed_messages(u64::MAX, true);
                 }
             }
             Some((through, _)) if host.restored_batches().iter().any(|(start, _)| *start == of) => {
-                host.drop_delayed(through, true);
+                host.drop_delayed_messages(through, true);
             }
             _ => {}
         }

@@ -21,13 +21,15 @@ pub(in crate::cluster) async fn watch_for_process_suspension(replicas: Arc<Repli
         let peers = replicas.context.reachable().into_iter().map(|peer| peer.name).collect();
         let last_beat = pulse.last_beat();
         if let Some(waking) = pulse.handle_beat(peers, clock::now()) {
-            let is_informed = replicas.wake(waking).await;
-            replicas.context.note_standstill(last_beat.map(clock::since).unwrap_or_default(), is_informed);
+            let is_informed = replicas.await_claims_after_suspension(waking).await;
+            replicas
+                .context
+                .note_process_suspension(last_beat.map(clock::since).unwrap_or_default(), is_informed);
             pulse = SuspensionDetector::default();
             continue;
         }
-        replicas.context.trust_input_until(pulse.trusted_until());
-        replicas.context.host.handle_caught_up();
+        replicas.context.set_suspension_deadline(pulse.may_read_clients_until());
+        replicas.context.host.handle_route_wait_ended();
         // A busy node checks more often, because its timers may be late, and that must not look like a suspension.
         activity.pause(wakeups::BUSY_JOB_TICK_EVERY, wakeups::WAITING_JOB_TICK_EVERY).await;
     }
@@ -36,7 +38,7 @@ pub(in crate::cluster) async fn watch_for_process_suspension(replicas: Arc<Repli
 impl Replicas {
     /// Waits, after a suspension, until this node has its peers' latest session claims. Returns whether they have come
     /// in time.
-    async fn wake(&self, mut waking: WaitAfterSuspension) -> bool {
+    async fn await_claims_after_suspension(&self, mut waking: WaitAfterSuspension) -> bool {
         let (mut asker, began) =
             (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), clock::now());
         let has_claims = |peer: &IncarnationId, last| {
@@ -48,7 +50,9 @@ impl Replicas {
             asker.next_round().await;
             waking.handle_round(asker.ask(&self.context.reachable(), &CustodyQuestion::Claims).await);
         }
-        for replica in self.context.host.replicas().iter().filter(|it| waking.misses(&it.head.of.name)) {
+        for replica in
+            self.context.host.replicas().iter().filter(|it| waking.still_awaits_peer(&it.head.of.name))
+        {
             self.context.host.note_unfollowed(replica.id);
         }
         tracing::info!(waited = ?clock::since(began), "the process has stood still, and has asked its peers before it reads from clients again");

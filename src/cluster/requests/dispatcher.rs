@@ -64,13 +64,14 @@ impl PeerRequestDispatcher {
     /// Returns the class and the handler of a request that has come in a frame of this type.
     pub fn find(&self, frame: u8, request: &[u8]) -> Option<(RequestClass, Handler)> {
         let all = self.0.read();
-        let found =
-            all.iter().find(|(prefix, class, _)| class.frame() == frame && request.starts_with(prefix));
+        let found = all
+            .iter()
+            .find(|(prefix, class, _)| class.request_frame_kind() == frame && request.starts_with(prefix));
         found.map(|(_, class, handler)| (*class, handler.clone()))
     }
 
     fn insert(&self, prefix: Vec<u8>, class: RequestClass, handler: Handler) {
-        assert!(self.find(class.frame(), &prefix).is_none(), "two types of request begin alike");
+        assert!(self.find(class.request_frame_kind(), &prefix).is_none(), "two types of request begin alike");
         self.0.write().push((prefix, class, handler));
     }
 }

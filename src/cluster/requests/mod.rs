@@ -82,7 +82,7 @@ impl RequestClass {
     /// For each class, in the order of the variants: how many requests a node sends at a time, and how many it answers.
     const PERMITS: [(usize, usize); 4] = [(8, 8), (8, 8), (64, 4), (512, 512)];
 
-    fn frame(self) -> u8 {
+    fn request_frame_kind(self) -> u8 {
         if self == RequestClass::Rows { kind::CALL } else { kind::QUESTION }
     }
 }
@@ -111,7 +111,7 @@ impl EncodedRequest {
 
     /// Returns the time after which an unanswered request with a sink's rows is resent on the same path. Returns `None`
     /// for other requests, which do not wait that long.
-    fn crossing(&self) -> Option<Duration> {
+    fn sink_rows_resend_timeout(&self) -> Option<Duration> {
         (self.class == RequestClass::Rows).then(|| {
             REQUEST_UNREACHABLE_TIMEOUT
                 + Duration::from_secs(self.body.len() as u64 / SLOWEST_WAN_BYTES_PER_SECOND)
@@ -167,7 +167,7 @@ impl InterNodeRequests {
     ) -> Responses<Vec<u8>> {
         let deadline = clock::now()
             + request.patience
-            + 2 * (self.context.round_trip() + request.crossing().unwrap_or_default());
+            + 2 * (self.context.round_trip() + request.sink_rows_resend_timeout().unwrap_or_default());
         let mut members = self.members();
         members.retain(|name, _| is_asked(name));
         let permit = timeout_at(deadline.into(), self.classes[request.class as usize].asking.acquire()).await;
@@ -194,7 +194,7 @@ impl InterNodeRequests {
         members.extend(
             self.sets.stopped_members().into_iter().map(|name| (name, Err(NoResponseReason::Stopped))),
         );
-        let expected = self.sets.askable(self.transport.recent_members(clock::now()));
+        let expected = self.sets.members_to_ask(self.transport.recent_members(clock::now()));
         members.extend(expected.into_iter().map(|(name, start)| (name, start.ok_or(NoResponseReason::Dead))));
         members
     }
@@ -238,8 +238,8 @@ impl InterNodeRequests {
             if sent_on.is_none_or(|sent_on| may_repeat && sent_on != way)
                 || repeat_at.is_some_and(|at| at <= now)
             {
-                peer.send(&to, |out| append_skippable(out, request.class.frame(), &frame));
-                (sent_on, repeat_at) = (Some(way), request.crossing().map(|time| now + time));
+                peer.send(&to, |out| append_skippable(out, request.class.request_frame_kind(), &frame));
+                (sent_on, repeat_at) = (Some(way), request.sink_rows_resend_timeout().map(|time| now + time));
             }
             tokio::select! {
                 biased;

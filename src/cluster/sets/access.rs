@@ -30,7 +30,11 @@ impl ReplicatedSets {
         let watermark =
             AccessWatermark { origin: self.context.me(), sequence: self.last_change(ACCESS_CONTROL_SET) };
         // A timeout is no error: with the watermark, the caller can find the nodes that lack the changes.
-        let _ = tokio::time::timeout(ACCESS_REPLICATION_TIMEOUT, self.settle_own(ACCESS_CONTROL_SET)).await;
+        let _ = tokio::time::timeout(
+            ACCESS_REPLICATION_TIMEOUT,
+            self.await_own_changes_replicated(ACCESS_CONTROL_SET),
+        )
+        .await;
         watermark
     }
 
@@ -38,13 +42,14 @@ impl ReplicatedSets {
     pub fn write_access(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
             replication.node.write(ACCESS_CONTROL_SET, key, value, clock::cluster_ms(), now);
-            self.show_latest_access(&replication.node, key);
+            self.pass_access_entry_to_broker(&replication.node, key);
         });
     }
 
     /// Passes the latest value of a key to the broker, after this node has written the key.
-    pub(super) fn show_latest_access(&self, node: &rumormq_gossip::Node, key: &[u8]) {
-        node.latest(ACCESS_CONTROL_SET, key).inspect(|latest| self.context.host.show_access(&latest.entry));
+    pub(super) fn pass_access_entry_to_broker(&self, node: &rumormq_gossip::Node, key: &[u8]) {
+        node.latest(ACCESS_CONTROL_SET, key)
+            .inspect(|latest| self.context.host.handle_access_entry(&latest.entry));
     }
 
     /// Restores the values that the node had before it was restarted, and shows them. If a peer has a later value for a
@@ -59,7 +64,7 @@ impl ReplicatedSets {
                 if replication.node.restore(ACCESS_CONTROL_SET, key, Some(value), stamp, now).is_some()
                     && let Some(latest) = replication.node.latest(ACCESS_CONTROL_SET, key)
                 {
-                    self.context.host.show_access(&latest.entry);
+                    self.context.host.handle_access_entry(&latest.entry);
                 }
             }
         });
@@ -71,14 +76,14 @@ impl ReplicatedSets {
         self.with_replication(now, |replication| {
             for (key, stamp) in ended {
                 if replication.node.expire(ACCESS_CONTROL_SET, key, stamp, now).is_some() {
-                    self.context.host.hide_access(key);
+                    self.context.host.handle_access_removed(key);
                 }
             }
         });
     }
 
     /// Returns whether this node has applied the changes to users, bans and the like up to a watermark.
-    pub fn has_access_up_to(&self, watermark: &AccessWatermark) -> bool {
+    pub fn has_access_changes_up_to(&self, watermark: &AccessWatermark) -> bool {
         let applied = self.node().applied(ACCESS_CONTROL_SET, &watermark.origin);
         applied.map_or(0, |head| head.seq) >= watermark.sequence
     }
@@ -91,7 +96,7 @@ impl ReplicatedSets {
 
     /// Like [`ReplicatedSets::write_access`], with the lowest stamp that replaces the known value. Any write with a real time
     /// beats it.
-    pub fn write_access_weakly(&self, key: &[u8], value: &[u8], now: Instant) {
+    pub fn write_access_with_lowest_stamp(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
             if replication.node.write_next(ACCESS_CONTROL_SET, key, value, now).is_none() {
                 // Of two nodes that write a new key at once, the one that withdraws it wins.
@@ -103,7 +108,7 @@ impl ReplicatedSets {
                     now,
                 );
             }
-            self.show_latest_access(&replication.node, key);
+            self.pass_access_entry_to_broker(&replication.node, key);
         });
     }
 }

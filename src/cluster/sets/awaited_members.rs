@@ -43,7 +43,7 @@ pub(super) struct LongUnreachableMembers {
 
 impl SetReplication {
     /// Names the members of the sites that cannot be reached.
-    pub fn set_silent(&mut self, silent: BTreeSet<IncarnationId>) {
+    pub fn set_unreachable_site_members(&mut self, silent: BTreeSet<IncarnationId>) {
         self.awaited.silent = silent;
     }
 
@@ -58,7 +58,7 @@ impl SetReplication {
 
     /// Forgets the incarnations that have been unreachable for `forget_after`. One that owns a persistent session, or
     /// whose whole site is unreachable, is kept for up to `forward_buffer_age`.
-    fn forget_overdue(&mut self, context: &ClusterContext, now: Instant) {
+    fn forget_long_unreachable(&mut self, context: &ClusterContext, now: Instant) {
         let overdue: Vec<_> =
             self.node.overdue(now).map(|(incarnation_id, time)| (incarnation_id.clone(), time)).collect();
         self.awaited.incarnation_ids.retain(|incarnation_id, _| self.node.is_member(incarnation_id));
@@ -70,13 +70,13 @@ impl SetReplication {
                 continue;
             }
             let is_silent = self.awaited.silent.contains(&incarnation_id);
-            let has_sessions = is_silent || self.has_persistent_sessions(&incarnation_id.name);
+            let has_sessions = is_silent || self.is_down_with_persistent_sessions(&incarnation_id.name);
             match has_sessions {
                 true => self.awaited.names.insert(incarnation_id.name.clone()),
                 false => self.awaited.names.remove(&incarnation_id.name),
             };
             if !(has_sessions && is_in_time) {
-                self.report_if_diskless(&incarnation_id, context, now);
+                self.report_loss_if_diskless(&incarnation_id, context, now);
                 self.node.forget(&incarnation_id, now);
             } else if self
                 .awaited
@@ -89,7 +89,7 @@ impl SetReplication {
                     "the member has been down or unreachable for a long time, and messages still wait for its sessions: start it, or run `rumormq forget`"
                 );
                 if !is_silent && let Some(index) = context.peers.index_of(&incarnation_id) {
-                    self.transient_routes(&incarnation_id)
+                    self.non_persistent_routes(&incarnation_id)
                         .iter()
                         .for_each(|it| context.host.remove_route(it, index));
                 }
@@ -98,7 +98,7 @@ impl SetReplication {
     }
 
     /// Returns whether a node is down or unreachable, owns a persistent session, and has a route for such a session.
-    fn has_persistent_sessions(&self, name: &NodeName) -> bool {
+    fn is_down_with_persistent_sessions(&self, name: &NodeName) -> bool {
         let starts = || self.node.replicas().filter(|incarnation_id| incarnation_id.name == *name);
         let is_persistent = |claim: Claim| claim.owner.name == *name && !claim.value.is_transient;
         name != &self.node.me().name
@@ -110,7 +110,7 @@ impl SetReplication {
                 .any(|winner| is_persistent(Claim::of(&winner)))
     }
 
-    fn transient_routes(&self, incarnation_id: &IncarnationId) -> Vec<TopicFilter> {
+    fn non_persistent_routes(&self, incarnation_id: &IncarnationId) -> Vec<TopicFilter> {
         let routes = self.routes_of(incarnation_id).filter(|route| is_non_persistent_route(route));
         routes.filter_map(|route| Some(decode_route_key(route.key())?.filter)).collect()
     }
@@ -118,11 +118,11 @@ impl SetReplication {
     /// Reports a possible loss: other nodes have forgotten this node and dropped its routes, so its clients may have
     /// missed messages. It counts as one message, because those nodes could not know that the clients were still
     /// connected.
-    pub(super) fn note_missed(&self, context: &ClusterContext) {
+    pub(super) fn report_loss_while_forgotten(&self, context: &ClusterContext) {
         tracing::info!(node = %self.node.me(), "other nodes have forgotten this node, so it begins a new incarnation");
         if self.routes_of(self.node.me()).next().is_some() {
             let receiver = BacklogReceiver::Node(self.node.me().name.as_str());
-            context.blocks().note_exit(
+            context.blocks().note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
                 receiver,
                 || CountedPublishIds::unnamed(1),
@@ -131,12 +131,12 @@ impl SetReplication {
     }
 
     /// Handles a live incarnation. Restores the routes that were taken out of the trie while it was long unreachable.
-    pub(super) fn handle_return(&mut self, incarnation_id: &IncarnationId, context: &ClusterContext) {
+    pub(super) fn handle_member_return(&mut self, incarnation_id: &IncarnationId, context: &ClusterContext) {
         self.awaited.names.remove(&incarnation_id.name);
         if self.awaited.incarnation_ids.remove(incarnation_id).is_some()
             && let Some(index) = context.peers.index_of(incarnation_id)
         {
-            context.host.insert_routes(&self.transient_routes(incarnation_id), index);
+            context.host.insert_routes(&self.non_persistent_routes(incarnation_id), index);
         }
     }
 }
@@ -149,7 +149,7 @@ impl ReplicatedSets {
 
     /// Returns whether a member has been unreachable for `forget_after` while this node ran, and any member is still
     /// unreachable or has only just returned.
-    pub(in crate::cluster) fn had_long_absence(&self, now: Instant) -> bool {
+    pub(in crate::cluster) fn had_long_unreachable_member(&self, now: Instant) -> bool {
         let awaited = &self.replication.lock().awaited;
         awaited.has_had_overdue
             && (awaited.is_any_down
@@ -159,7 +159,8 @@ impl ReplicatedSets {
     /// Forgets the members that have long been unreachable, unless messages must wait for their sessions. Keeps
     /// tombstones while any member may return. Called periodically.
     pub(in crate::cluster) fn review_awaited_members(&self, now: Instant) {
-        let (unheard, is_any_missing) = (self.unheard_members(), !self.missing_members().is_empty());
+        let (unheard, is_any_missing) =
+            (self.awaited_members_not_in_sets(), !self.missing_members().is_empty());
         let is_in_time = now < self.started + self.context.config.forward.age;
         let persistent = self.transport.persistent_members();
         let awaited = self.with_replication(now, |replication| {
@@ -169,12 +170,12 @@ impl ReplicatedSets {
             let is_any_down = node
                 .members_in(|state| !state.is_live())
                 .any(|it| !node.has_left(it) && persistent.contains(&it.name) && is_last(it));
-            replication.forget_overdue(&self.context, now);
+            replication.forget_long_unreachable(&self.context, now);
             let node = &replication.node;
             let absent = node.members_in(|state| matches!(state, MemberState::Dead | MemberState::Stopped));
             let absent: Vec<_> =
                 absent.filter(|it| it.name != node.me().name && !node.has_left(it)).collect();
-            self.transport.note_absent(&absent, now);
+            self.transport.remember_absent_members(&absent, now);
             replication.awaited.names.extend(unheard.iter().cloned());
             let known =
                 replication.awaited.incarnation_ids.keys().map(|incarnation_id| incarnation_id.name.clone());
@@ -193,7 +194,7 @@ impl ReplicatedSets {
             awaited
         });
         // Record the members that are still waited for, so that they count as members after a restart of this node.
-        awaited.iter().for_each(|name| self.transport.note_awaited(name, now));
+        awaited.iter().for_each(|name| self.transport.postpone_forgetting(name, now));
     }
 
     /// Removes the nodes that have left from the peers, and from the members that the next incarnation waits for. Such
@@ -209,7 +210,7 @@ impl ReplicatedSets {
         }
         let peers = &self.context.peers;
         let is_left = |peer: &&Arc<Peer>| {
-            !peer.is_reached()
+            !peer.was_just_reachable()
                 && peer.destination().is_none()
                 && self.has_left(peer.name())
                 && !peers.has_routes(peer.name())
@@ -226,7 +227,7 @@ impl ReplicatedSets {
         let dropped = self.streams.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);
         if is_lost {
             let receiver = BacklogReceiver::Node(peer.name().as_str());
-            self.context.blocks().note_exit(
+            self.context.blocks().note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
                 receiver,
                 || dropped,

@@ -59,7 +59,11 @@ impl ClaimValue {
 
     /// Returns the content of a claim that is made at the time `at` and ends all older sessions. `former` is the last
     /// claim that is known.
-    pub(crate) fn discarding(former: Option<&Claim>, at: Stamp, is_let_in: bool) -> ClaimValue {
+    pub(crate) fn discarding_older_sessions(
+        former: Option<&Claim>,
+        at: Stamp,
+        is_let_in: bool,
+    ) -> ClaimValue {
         // The limit must be above all known claims, but not above the new claim itself.
         let above = former.map_or(Stamp(0), |former| Stamp(former.stamp.0.saturating_add(1)));
         let discard_below = at.max(above);
@@ -167,7 +171,7 @@ impl ReplicatedSets {
             // If no node is known to have the session, there is nothing to wait for.
             let is_let_in = !waits || holder.is_none();
             let value = match (discard, former) {
-                (true, former) => ClaimValue::discarding(former.as_ref(), at, is_let_in),
+                (true, former) => ClaimValue::discarding_older_sessions(former.as_ref(), at, is_let_in),
                 (false, Some(former)) => ClaimValue { adopts: false, ..former.value },
                 (false, None) => ClaimValue::default(),
             };
@@ -185,7 +189,7 @@ impl ReplicatedSets {
 
     /// Claims a session for which no client has connected. If anything is known of the session, the claim gives way to
     /// that of a node to which the client connects.
-    pub(in crate::cluster) fn write_next_claim(&self, id: &str, now: Instant) -> Written {
+    pub(in crate::cluster) fn write_adoption_claim(&self, id: &str, now: Instant) -> Written {
         let wall_ms = clock::cluster_ms();
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
@@ -215,9 +219,9 @@ impl ReplicatedSets {
     }
 
     /// Claims a client's session for this node if no node has one. Returns the stamp of the claim.
-    pub fn claim_missing(&self, id: &str, now: Instant) -> Option<Stamp> {
+    pub fn claim_if_unowned(&self, id: &str, now: Instant) -> Option<Stamp> {
         let is_missing = self.session_owner(id).is_none() && self.context.host.session_claim(id).is_none();
-        is_missing.then(|| self.write_next_claim(id, now).stamp)
+        is_missing.then(|| self.write_adoption_claim(id, now).stamp)
     }
 
     /// Restores the claim with which the node had a session before it was restarted. If another node has claimed the
@@ -246,7 +250,7 @@ impl ReplicatedSets {
 
     /// Returns the stamp below which a client's sessions have ended, as far as this node knows. Do not call this while
     /// a client is locked.
-    pub fn discards_below(&self, id: &str) -> Stamp {
+    pub fn sessions_discarded_below(&self, id: &str) -> Stamp {
         self.latest_claim(id).map(|claim| claim.value.discard_below).unwrap_or_default()
     }
 
@@ -275,8 +279,9 @@ impl ReplicatedSets {
     /// Returns whether a CONNECT may be outdated: it may have waited in its socket while this process was suspended,
     /// and the client has connected to another node meanwhile. Do not call this while a client is locked.
     pub fn may_be_obsolete_connect(&self, id: &str) -> bool {
-        self.context.recent_standstill().is_some_and(|standstill| {
-            self.owner_elsewhere(id).is_some_and(|claim| standstill.may_precede(claim.connected()))
+        self.context.recent_process_suspension().is_some_and(|standstill| {
+            self.owner_elsewhere(id)
+                .is_some_and(|claim| standstill.queued_connect_may_precede(claim.connected()))
         })
     }
 

@@ -41,7 +41,7 @@ impl UnseenIncarnations {
     }
 
     /// Returns the incarnation with which a member was last missing, even if the member is back.
-    pub fn last_missed(&self, name: &NodeName) -> Option<Incarnation> {
+    pub fn last_missing_incarnation(&self, name: &NodeName) -> Option<Incarnation> {
         self.0.get(name).or(self.1.get(name)).copied()
     }
 
@@ -70,19 +70,19 @@ impl ReplicatedSets {
         let mut names = self.transport.persistent_members();
         self.node().replicas().for_each(|start| _ = names.remove(&start.name));
         names.retain(|name| name != self.context.name_of_node() && !self.has_left(name));
-        names.extend(self.unheard_members());
+        names.extend(self.awaited_members_not_in_sets());
         names.into_iter().collect()
     }
 
     /// Returns whether the client of a session with this expiry interval may be connected to a member that this node
     /// does not reach, or whose claims are still on their way. That doubt ends after `forward_buffer_age`.
-    pub fn may_be_connected_afar(&self, expiry: Duration, now: Instant) -> bool {
+    pub fn may_have_unseen_connection(&self, expiry: Duration, now: Instant) -> bool {
         let (age, stopped) = (self.context.config.forward.age, self.stopped_members());
         let is_unreached = |name: &NodeName| {
-            !stopped.contains(name) && self.context.peers.find(name).is_none_or(|it| !it.is_reached())
+            !stopped.contains(name) && self.context.peers.find(name).is_none_or(|it| !it.was_just_reachable())
         };
         expiry < age
-            && (self.has_met_lately(now)
+            && (self.has_just_met_member(now)
                 || self.transport.members_met_within(age, now).iter().any(is_unreached))
     }
 
@@ -92,12 +92,12 @@ impl ReplicatedSets {
     }
 
     /// Returns the last known incarnation of each member that this node has met.
-    pub(crate) fn last_starts(&self) -> Vec<IncarnationId> {
-        self.last_starts_of(self.transport.known_peers().iter().map(|member| &member.name))
+    pub(crate) fn last_incarnations(&self) -> Vec<IncarnationId> {
+        self.last_incarnations_of(self.transport.known_peers().iter().map(|member| &member.name))
     }
 
     /// Returns the last incarnation of each of these nodes, if any is known.
-    pub(crate) fn last_starts_of<'a>(
+    pub(crate) fn last_incarnations_of<'a>(
         &self,
         names: impl IntoIterator<Item = &'a NodeName>,
     ) -> Vec<IncarnationId> {
@@ -109,7 +109,7 @@ impl ReplicatedSets {
     }
 
     /// Notes the last incarnation that a peer knows of a member that is down or unreachable.
-    pub(crate) fn note_last_start(&self, start: &IncarnationId) {
+    pub(crate) fn note_last_incarnation(&self, start: &IncarnationId) {
         let mut replication = self.replication.lock();
         let (node, unseen) = (&replication.node, &replication.unseen);
         let is_news = unseen.0.get(&start.name) < Some(&start.incarnation)

@@ -23,13 +23,18 @@ const TAKEOVER_RECORDS_PER_NODE_MAX: usize = 3;
 type Receipts = BTreeMap<Incarnation, (Option<(u64, ReplicationEndReason)>, IncarnationEnd)>;
 
 impl SetReplication {
-    fn receipts(&self, of: &NodeName) -> Receipts {
+    fn takeover_records(&self, of: &NodeName) -> Receipts {
         let stored =
             self.node.winner(ACCESS_CONTROL_SET, format!("{TAKEOVER_RECORD_KEY_PREFIX}{of}").as_bytes());
         stored.and_then(|it| postcard::from_bytes(it.entry.value()?).ok()).unwrap_or_default()
     }
 
-    fn evidence(&self, start: &IncarnationId, context: &ClusterContext, now: Instant) -> IncarnationEvidence {
+    fn incarnation_end_evidence(
+        &self,
+        start: &IncarnationId,
+        context: &ClusterContext,
+        now: Instant,
+    ) -> IncarnationEvidence {
         let (member, state) = (context.members.published_by(start), self.node.member_state(start));
         let has_gone_on = member.keepers.present.is_none() && member.keepers.former.is_some();
         let replica = member.replicated.map(|series| {
@@ -42,7 +47,7 @@ impl SetReplication {
                 },
             )
         });
-        let (taken, end) = self.receipts(&start.name).remove(&start.incarnation).unwrap_or_default();
+        let (taken, end) = self.takeover_records(&start.name).remove(&start.incarnation).unwrap_or_default();
         IncarnationEvidence {
             replica: replica.max(taken),
             end: context.members.end_of(start, now).max(if state == Some(MemberState::Stopped) {
@@ -57,13 +62,22 @@ impl SetReplication {
 
     /// Reports the loss of a node without a data directory whose last incarnation is forgotten by timeout. Only the
     /// live member with the lowest name reports it.
-    pub(super) fn report_if_diskless(&self, start: &IncarnationId, context: &ClusterContext, now: Instant) {
+    pub(super) fn report_loss_if_diskless(
+        &self,
+        start: &IncarnationId,
+        context: &ClusterContext,
+        now: Instant,
+    ) {
         let me = self.node.me();
         if context.members.published_by(start).is_diskless == Some(true)
             && self.node.replicas().chain([me]).all(|it| it.name != start.name || it <= start)
             && self.node.members_in(MemberState::is_live).all(|it| me <= it)
         {
-            context.report_end(start, &self.evidence(start, context, now), DiskStateCompleteness::Missing);
+            context.report_incarnation_data_loss(
+                start,
+                &self.incarnation_end_evidence(start, context, now),
+                DiskStateCompleteness::Missing,
+            );
         }
     }
 }
@@ -79,11 +93,13 @@ impl ReplicatedSets {
     ) -> BTreeMap<IncarnationId, IncarnationEvidence> {
         let replication = self.replication.lock();
         let in_sets = replication.node.replicas().filter(|it| it.name == *name).map(|it| it.incarnation);
-        let all = in_sets.chain(further).chain(replication.unseen.last_missed(name));
+        let all = in_sets.chain(further).chain(replication.unseen.last_missing_incarnation(name));
         let starts = all
             .map(|incarnation| IncarnationId { name: name.clone(), incarnation })
             .filter(|it| !replication.node.has_left(it));
-        starts.map(|start| (start.clone(), replication.evidence(&start, &self.context, now))).collect()
+        starts
+            .map(|start| (start.clone(), replication.incarnation_end_evidence(&start, &self.context, now)))
+            .collect()
     }
 
     /// Returns whether a member's last known incarnation was seen to stop or crash, and has not just fallen silent.
@@ -91,23 +107,23 @@ impl ReplicatedSets {
         let replication = self.replication.lock();
         let last = replication.node.replicas().filter(|it| it.name == *name).max();
         last.is_some_and(|start| {
-            replication.evidence(start, &self.context, now).end >= IncarnationEnd::Crashed
+            replication.incarnation_end_evidence(start, &self.context, now).end >= IncarnationEnd::Crashed
         })
     }
 
     /// Returns the last incarnation of a node whose replica a keeper has taken over.
-    pub(in crate::cluster) fn last_taken(&self, name: &NodeName) -> Option<Incarnation> {
-        self.replication.lock().receipts(name).into_keys().max()
+    pub(in crate::cluster) fn last_taken_over_incarnation(&self, name: &NodeName) -> Option<Incarnation> {
+        self.replication.lock().takeover_records(name).into_keys().max()
     }
 
     /// Tells all nodes that this node has taken over the replica of the incarnation `of`.
-    pub(in crate::cluster) fn write_receipt(
+    pub(in crate::cluster) fn write_takeover_record(
         &self,
         of: &IncarnationId,
         evidence: &IncarnationEvidence,
         now: Instant,
     ) {
-        let mut receipts = self.replication.lock().receipts(&of.name);
+        let mut receipts = self.replication.lock().takeover_records(&of.name);
         receipts.insert(of.incarnation, (evidence.replica, evidence.end));
         while receipts.len() > TAKEOVER_RECORDS_PER_NODE_MAX {
             receipts.pop_first();

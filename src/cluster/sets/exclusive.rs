@@ -46,7 +46,7 @@ impl ReplicatedSets {
 
     /// Takes over the claim of a client whose session has moved to this node. Returns `false` if the client has no
     /// claim.
-    pub fn move_exclusive(&self, filter: &TopicFilter, client_id: &str, now: Instant) -> bool {
+    pub fn take_over_exclusive_claim(&self, filter: &TopicFilter, client_id: &str, now: Instant) -> bool {
         let key = filter.as_str().as_bytes();
         self.with_replication(now, |replication| {
             let node = &mut replication.node;

@@ -29,14 +29,14 @@ impl ClusterStatusWatcher {
     /// Returns the changes since the last call.
     pub fn poll_news(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<NewClusterEvent> {
         let mut news = Vec::new();
-        self.report_ways(snapshot, &mut news);
+        self.report_path_changes(snapshot, &mut news);
         self.report_repairs(&snapshot.counters, &mut news);
         self.report_convergence(snapshot.converged, now, &mut news);
         news
     }
 
     /// Reports changed paths to members. If a node has several incarnations, the one that can be reached counts.
-    fn report_ways(&mut self, snapshot: &ClusterStatus, news: &mut Vec<NewClusterEvent>) {
+    fn report_path_changes(&mut self, snapshot: &ClusterStatus, news: &mut Vec<NewClusterEvent>) {
         let mut ways: BTreeMap<NodeName, LinkState> = BTreeMap::new();
         let others = snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name);
         for MemberStatus { replica: incarnation_id, link, .. } in others {

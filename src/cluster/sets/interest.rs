@@ -99,7 +99,7 @@ impl LocalSubscriberCounts {
         LocalSubscriberCounts { local_topics, ..LocalSubscriberCounts::default() }
     }
 
-    fn set_of(&self, filter: &TopicFilter) -> SetId {
+    fn route_set_for(&self, filter: &TopicFilter) -> SetId {
         if self.local_topics.iter().any(|local| local.covers(filter)) {
             SITE_LOCAL_ROUTES_SET
         } else {
@@ -128,7 +128,7 @@ impl LocalSubscriberCounts {
             };
         if is_changed {
             node.insert(
-                self.set_of(filter),
+                self.route_set_for(filter),
                 filter.as_str().as_bytes(),
                 if is_persistent { UNSHARED_ROUTE_VALUE } else { NON_PERSISTENT_ROUTE_VALUE },
                 now,
@@ -146,7 +146,7 @@ impl LocalSubscriberCounts {
         entry.get_mut().count -= 1;
         if entry.get().count == 0 {
             entry.remove();
-            node.remove(self.set_of(filter), filter.as_str().as_bytes(), now);
+            node.remove(self.route_set_for(filter), filter.as_str().as_bytes(), now);
         }
     }
 
@@ -163,18 +163,18 @@ impl LocalSubscriberCounts {
         let key = share.to_string();
         if members.connected == 0 && members.offline == 0 {
             if self.groups.remove(share).is_some() {
-                node.remove(self.set_of(&share.filter), key.as_bytes(), now);
+                node.remove(self.route_set_for(&share.filter), key.as_bytes(), now);
             }
         } else if self.groups.insert(share.clone(), members) != Some(members) {
             let value = encode_member_count(members);
-            node.insert(self.set_of(&share.filter), key.as_bytes(), &value, now);
+            node.insert(self.route_set_for(&share.filter), key.as_bytes(), &value, now);
         }
     }
 
     /// Returns the sequence number of the filter's route, whichever subscriber created it. The filter is routed when
     /// every peer has applied this number. For a route that stays within the site, it is [`SITE_LOCAL_SEQUENCE_BIT`].
     pub fn route(&self, node: &Node, filter: &SubscriptionFilter) -> Option<u64> {
-        if self.set_of(&filter.filter) == SITE_LOCAL_ROUTES_SET {
+        if self.route_set_for(&filter.filter) == SITE_LOCAL_ROUTES_SET {
             return Some(SITE_LOCAL_SEQUENCE_BIT);
         }
         match &filter.share {

@@ -46,7 +46,7 @@ struct IntroductionTimer {
 
 impl SentMemberIntroductions {
     /// Returns whether it is time to introduce a member to the peer on this link. If so, the next time is set.
-    fn take_turn(&mut self, link: u64, member: u64, now: Instant) -> bool {
+    fn poll_introduction_due(&mut self, link: u64, member: u64, now: Instant) -> bool {
         let first = || IntroductionTimer { next: now, count: 0 };
         let turn = self.links.entry(link).or_default().entry(member).or_insert_with(first);
         let due = now >= turn.next;
@@ -78,7 +78,7 @@ impl ReplicatedSets {
         for (to, (link, peer)) in linked.iter().enumerate() {
             let mut due: Vec<usize> = (0..linked.len())
                 .filter(|place| *place != to && (is_silent(to) || is_silent(*place)))
-                .filter(|place| introduced.take_turn(link.id, linked[*place].0.origin, now))
+                .filter(|place| introduced.poll_introduction_due(link.id, linked[*place].0.origin, now))
                 .collect();
             if due.is_empty() {
                 continue;
@@ -128,15 +128,15 @@ mod tests {
         let (mut introduced, start) = (SentMemberIntroductions::default(), Instant::now());
         let mut said = Vec::new();
         for half_secs in 0..300 {
-            if introduced.take_turn(1, 7, start + MEMBER_INTRODUCTION_BACKOFF.first * half_secs) {
+            if introduced.poll_introduction_due(1, 7, start + MEMBER_INTRODUCTION_BACKOFF.first * half_secs) {
                 said.push(half_secs);
             }
         }
         assert_eq!(said, [0, 1, 3, 7, 15, 31, 63, 123, 183, 243]);
-        assert!(introduced.take_turn(2, 7, start), "over another link");
-        assert!(introduced.take_turn(1, 8, start), "of another member");
+        assert!(introduced.poll_introduction_due(2, 7, start), "over another link");
+        assert!(introduced.poll_introduction_due(1, 8, start), "of another member");
         introduced.retain(|link| link == 2);
-        assert!(introduced.take_turn(1, 7, start), "the link is a new one");
+        assert!(introduced.poll_introduction_due(1, 7, start), "the link is a new one");
         assert_eq!(introduced.links.len(), 2);
     }
 }

@@ -17,7 +17,7 @@ const LOSS_REPORTS_PER_NODE_MAX: usize = 16;
 
 impl ReplicatedSets {
     /// Adds this node's new message losses to its report in the replicated set, so that all nodes have them.
-    pub fn share_losses(&self, now: Instant) {
+    pub fn replicate_loss_report(&self, now: Instant) {
         let (losses, me) = (&self.context.blocks().losses, self.context.me());
         if losses.unshared().unseen.messages == 0 {
             return;
@@ -31,10 +31,10 @@ impl ReplicatedSets {
                 .cloned()
                 .unwrap_or_else(|| format!("{}{me}", LossReport::PREFIX));
             let mut report = LossReport { node: me.name.to_string(), ..own.remove(&key).unwrap_or_default() };
-            report.add(losses.take_unshared());
+            report.add(losses.take_unreplicated());
             let value = serde_json::to_vec(&report).expect("a report is plain data");
             replication.node.write(ACCESS_CONTROL_SET, key.as_bytes(), &value, clock::cluster_ms(), now);
-            self.show_latest_access(&replication.node, key.as_bytes());
+            self.pass_access_entry_to_broker(&replication.node, key.as_bytes());
         });
     }
 
@@ -51,11 +51,11 @@ impl ReplicatedSets {
     /// report that has grown meanwhile stays.
     pub fn clear_losses(&self, now: Instant) -> u64 {
         self.with_replication(now, |replication| {
-            let mut sum = self.context.blocks().losses.take_unshared();
+            let mut sum = self.context.blocks().losses.take_unreplicated();
             for (key, report) in self.shown_reports(&replication.node) {
                 sum.add(report);
                 replication.node.write_next(ACCESS_CONTROL_SET, key.as_bytes(), &[], now);
-                self.show_latest_access(&replication.node, key.as_bytes());
+                self.pass_access_entry_to_broker(&replication.node, key.as_bytes());
             }
             sum.unseen.messages
         })

@@ -162,7 +162,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the hash of all sets, unless they are locked.
-    pub(super) fn try_summary(&self) -> Option<u32> {
+    pub(super) fn try_hash_of_all_sets(&self) -> Option<u32> {
         Some(self.replication.try_lock()?.node.summary())
     }
 
@@ -183,5 +183,5 @@ pub(crate) trait SetWatcher: Send + Sync {
     fn handle_claim_ended(&self, latest: &Winner);
 
     /// Handles the beginning of a new incarnation of this node.
-    fn handle_incarnation(&self);
+    fn handle_own_new_incarnation(&self);
 }

@@ -9,8 +9,8 @@ use crate::topic::SubscriptionFilter;
 
 impl ReplicatedSets {
     /// Adds a local subscriber to the routes of the filters in `new`. `is_persistent` says whether its session is persistent.
-    /// Returns the sequence number with which [`ReplicatedSets::when_routed`] waits for the routes of all filters in `granted`.
-    pub fn add_interest(
+    /// Returns the sequence number with which [`ReplicatedSets::when_route_replicated`] waits for the routes of all filters in `granted`.
+    pub fn add_subscriber_routes(
         &self,
         new: &[SubscriptionFilter],
         granted: &[SubscriptionFilter],
@@ -24,7 +24,7 @@ impl ReplicatedSets {
                         replication.interest.add(&mut replication.node, &filter.filter, is_persistent, now)
                     }
                     Some(_) => {
-                        self.context.peers.newcomers.note_groups([filter]);
+                        self.context.peers.newcomers.note_known_groups([filter]);
                         replication.refresh_group(filter, &*self.context.host, now);
                     }
                 }
@@ -40,7 +40,7 @@ impl ReplicatedSets {
 
     /// Notes that the session of a subscriber with these filters outlives its connection from now on.
     pub fn make_routes_persistent(&self, filters: &[SubscriptionFilter], now: Instant) {
-        self.add_interest(filters, &[], true, now);
+        self.add_subscriber_routes(filters, &[], true, now);
         self.remove_interest(filters, now);
     }
 
@@ -71,7 +71,9 @@ impl ReplicatedSets {
 
     /// Calls `then` when every live peer that can be reached has applied the route `sequence`, or the wait has timed
     /// out. The argument is the number of peers that have not.
-    pub fn when_routed(&self, sequence: u64, now: Instant, then: WhenSettled) {
-        self.with_replication(now, |replication| replication.when_settled(ROUTES_SET, sequence, now, then));
+    pub fn when_route_replicated(&self, sequence: u64, now: Instant, then: WhenSettled) {
+        self.with_replication(now, |replication| {
+            replication.when_change_replicated(ROUTES_SET, sequence, now, then)
+        });
     }
 }

@@ -71,7 +71,7 @@ impl EndedOrigins {
     }
 
     /// Notes that this node has met a member whose announcements it may lack.
-    pub fn note_met(&mut self, now: Instant) {
+    pub fn note_member_met(&mut self, now: Instant) {
         self.met = now;
         self.begin_epoch();
     }
@@ -110,7 +110,7 @@ impl ReplicatedSets {
     /// Notes origins that are known only from the disk, or from a node that delivers in their place. Publishes from
     /// them are expected until all members have answered: gossip may reveal such nodes late, and a session that moves
     /// meanwhile fetches only from expected origins.
-    pub(crate) fn note_uncertain(&self, origins: impl IntoIterator<Item = IncarnationId>) {
+    pub(crate) fn note_unconfirmed_origins(&self, origins: impl IntoIterator<Item = IncarnationId>) {
         self.ended.lock().uncertain.extend(origins);
     }
 
@@ -121,7 +121,11 @@ impl ReplicatedSets {
 
     /// Notes origins whose messages a moved session waits for. For those that are no members, this node will ask who
     /// holds their undelivered messages.
-    pub(crate) fn want_heirs(&self, presence: &PossiblePublishOrigins, origins: impl Iterator<Item = u64>) {
+    pub(crate) fn request_heir_search(
+        &self,
+        presence: &PossiblePublishOrigins,
+        origins: impl Iterator<Item = u64>,
+    ) {
         let doubted = origins.filter(|it| !presence.members.contains(it) && !presence.ended.contains(it));
         self.ended.lock().named.extend(doubted);
     }
@@ -165,7 +169,7 @@ impl ReplicatedSets {
     }
 
     /// Returns whether this node has just met a member, whose changes may still be on their way.
-    pub(crate) fn has_met_lately(&self, now: Instant) -> bool {
+    pub(crate) fn has_just_met_member(&self, now: Instant) -> bool {
         let met = self.ended.lock().met;
         let is_back = |incarnation_id: &IncarnationId| self.context.answers(incarnation_id);
         now < met + NEW_MEMBER_GOSSIP_WITHIN
@@ -173,13 +177,13 @@ impl ReplicatedSets {
     }
 
     /// Returns whether any incarnation has ceased to be a member since this time.
-    pub(crate) fn has_any_ended(&self, since: Instant) -> bool {
+    pub(crate) fn has_member_ended_since(&self, since: Instant) -> bool {
         self.ended.lock().last >= Some(since)
     }
 
     /// Returns whether the sets have two incarnations of one node. That node has just restarted, and its sessions may
     /// still be only on its disk or in a replica.
-    pub(crate) fn has_returning(&self) -> bool {
+    pub(crate) fn has_just_restarted_member(&self) -> bool {
         let node = self.node();
         node.replicas().zip(node.replicas().skip(1)).any(|(one, next)| one.name == next.name)
     }
@@ -192,7 +196,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the members whose last incarnation is known to run the previous release.
-    pub fn members_of_release_before(&self) -> BTreeSet<NodeName> {
+    pub fn members_on_previous_release(&self) -> BTreeSet<NodeName> {
         let starts: Vec<IncarnationId> = self.node().replicas().cloned().collect();
         let last = starts.chunk_by(|one, next| one.name == next.name).filter_map(<[IncarnationId]>::last);
         last.filter(|it| it.name != *self.context.name_of_node())
@@ -205,7 +209,7 @@ impl ReplicatedSets {
 
     /// Returns the origins that a session's former owner did not know, given the ones that it has `named`: later
     /// incarnations of other nodes, and unnamed origins whose messages another node delivers in their place.
-    pub fn later_origins(&self, named: &BTreeSet<u64>) -> Vec<u64> {
+    pub fn origins_unknown_to_former_owner(&self, named: &BTreeSet<u64>) -> Vec<u64> {
         let mut starts: BTreeSet<_> =
             self.streams.inbound().all().into_iter().map(|(start, _)| start).collect_set();
         starts.extend(self.possible_origins().into_values());
@@ -222,7 +226,7 @@ impl ReplicatedSets {
 
     /// Returns how far the sessions of the node `of` have received the stream of each origin, including this node.
     /// `positions` has the positions that `of` had recorded. For other origins, the position is zero.
-    pub fn origins_after(
+    pub fn stream_positions_by_origin(
         &self,
         positions: &BTreeMap<IncarnationId, SessionStreamPosition>,
         of: &IncarnationId,
@@ -243,13 +247,13 @@ impl ReplicatedSets {
     }
 
     /// Returns the incarnations of a node that are in the replicated sets, the oldest first.
-    pub(crate) fn starts_of(&self, name: &NodeName) -> Vec<IncarnationId> {
+    pub(crate) fn incarnations_of_node(&self, name: &NodeName) -> Vec<IncarnationId> {
         self.node().replicas().filter(|start| start.name == *name).cloned().collect()
     }
 
     /// Returns whether the member with this name answers, or `None` if there is no such member.
-    pub fn member_answers(&self, name: &NodeName) -> Option<bool> {
-        let incarnation_ids = self.starts_of(name);
+    pub fn is_member_responsive(&self, name: &NodeName) -> Option<bool> {
+        let incarnation_ids = self.incarnations_of_node(name);
         let is_member = !incarnation_ids.is_empty()
             || self.transport.recent_members(clock::now()).contains(name)
             || self.transport.persistent_members().contains(name);
@@ -274,7 +278,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the origins from which publishes may still come, and the nodes that deliver in place of ended ones.
-    pub(crate) fn presence(&self, now: Instant) -> PossiblePublishOrigins {
+    pub(crate) fn origin_presence(&self, now: Instant) -> PossiblePublishOrigins {
         let incarnation_ids = self.possible_origins();
         let members: HashSet<IncarnationId> = self.node().replicas().cloned().collect();
         let names: HashSet<&NodeName> = members.iter().map(|incarnation_id| &incarnation_id.name).collect();
@@ -294,8 +298,8 @@ impl ReplicatedSets {
 
     /// Returns whether the gossip of a newly met member is still missing. That member may hold undelivered messages of
     /// origins that this node does not know yet.
-    pub(crate) fn awaits_announcements(&self, now: Instant) -> bool {
-        self.has_met_lately(now) && self.context.lacks_announcements()
+    pub(crate) fn awaits_new_member_gossip(&self, now: Instant) -> bool {
+        self.has_just_met_member(now) && self.context.lacks_member_announcements()
     }
 
     /// Returns the ended origins for which this node has to ask the members who holds their undelivered messages.
@@ -333,7 +337,7 @@ impl ReplicatedSets {
 
     /// Updates the list of heirs: nodes that send an origin's undelivered messages in its place. Called periodically.
     pub(crate) fn review_heirs(&self) {
-        let mut heirs = self.context.members.heirs();
+        let mut heirs = self.context.members.origins_and_heirs();
         if !heirs.is_empty() {
             let node = self.node();
             heirs.retain(|(_, heir)| node.is_member(heir));

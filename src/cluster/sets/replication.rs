@@ -150,17 +150,17 @@ impl SetReplication {
 
     /// Updates the members of a group. Members have joined, left, connected or disconnected.
     pub(super) fn refresh_group(&mut self, share: &SubscriptionFilter, host: &dyn Host, now: Instant) {
-        self.interest.set_members(&mut self.node, share, host.own_members(share), now);
+        self.interest.set_members(&mut self.node, share, host.local_group_members(share), now);
     }
 
     /// Calls `then` when other nodes have the change `sequence` of a set. If `sequence` has the [`SITE_LOCAL_SEQUENCE_BIT`] bit, they
     /// must also have all of this node's site-local routes.
-    pub fn when_settled(&mut self, set: SetId, sequence: u64, now: Instant, mut then: WhenSettled) {
+    pub fn when_change_replicated(&mut self, set: SetId, sequence: u64, now: Instant, mut then: WhenSettled) {
         if sequence & SITE_LOCAL_SEQUENCE_BIT != 0 {
             let last = self.node.applied(SITE_LOCAL_ROUTES_SET, self.node.me()).map_or(0, |head| head.seq);
             let first;
             (first, then) = split_callback_awaiting_both(then);
-            self.when_settled(SITE_LOCAL_ROUTES_SET, last, now, first);
+            self.when_change_replicated(SITE_LOCAL_ROUTES_SET, last, now, first);
         }
         let sequence = sequence & !SITE_LOCAL_SEQUENCE_BIT;
         self.waiting.entry((set, sequence)).or_default().push(then);
@@ -198,7 +198,7 @@ impl SetReplication {
 
     /// Makes publishes wait, at most until `patience`, for news of the routes of this site's members that seem dead.
     /// One of them may have taken the sessions of a member that left while this node was partitioned.
-    fn await_greeting(&mut self, patience: Instant) {
+    fn hold_publishes_for_site_routes(&mut self, patience: Instant) {
         let is_dead = |incarnation_id: &&IncarnationId| {
             self.node.member_state(incarnation_id) == Some(MemberState::Dead)
                 && !self.node.is_far(incarnation_id)
@@ -319,7 +319,7 @@ impl SetReplication {
         );
         match event {
             Event::Changed { set: SITE_DIRECTORY_SET, replica: incarnation_id, .. } => {
-                peers.note_sites();
+                peers.note_cluster_has_sites();
                 self.changed_entries.insert(incarnation_id);
             }
             Event::Changed { set: LINK_STATE_SET, replica: incarnation_id, .. } => {
@@ -386,14 +386,14 @@ impl SetReplication {
                         }
                         if to.is_some() && !self.unseen.has_later(&incarnation_id) {
                             effects.left.push(incarnation_id.name.clone());
-                            self.await_greeting(now + context.config.puback_timeout);
+                            self.hold_publishes_for_site_routes(now + context.config.puback_timeout);
                         }
                         effects.gone.push(incarnation_id);
                     }
                     Some(state) => {
                         if state.is_live() {
                             self.unseen.remove(&incarnation_id.name);
-                            self.handle_return(&incarnation_id, context);
+                            self.handle_member_return(&incarnation_id, context);
                         }
                         effects.has_met |= state.is_live() && !from.is_some_and(MemberState::is_live);
                         if let Some(peer) = peers.find(&incarnation_id.name)
@@ -414,9 +414,11 @@ impl SetReplication {
             Event::RestartLane { reason, after } => {
                 let node = self.node.me();
                 match reason {
-                    RestartReason::Forgotten => self.note_missed(context),
+                    RestartReason::Forgotten => self.report_loss_while_forgotten(context),
                     // Other nodes have ended this very incarnation, because the operator has had it forgotten.
-                    RestartReason::Outdone if after == node.incarnation => self.note_missed(context),
+                    RestartReason::Outdone if after == node.incarnation => {
+                        self.report_loss_while_forgotten(context)
+                    }
                     RestartReason::Outdone => tracing::warn!(
                         %node,
                         after = after.0,
@@ -440,7 +442,9 @@ impl SetReplication {
                     Some(entry) if entry.value().is_some() => {
                         host.show_retained(&entry, RetainedSource::Learned, self.hybrid_time(now))
                     }
-                    cleared => host.hide_retained(changed.entry.key(), cleared.map(|entry| entry.stamp())),
+                    cleared => {
+                        host.handle_retained_removed(changed.entry.key(), cleared.map(|entry| entry.stamp()))
+                    }
                 }
             }
             Event::Won { set: RETAINED_SET, winner, .. } => {
@@ -448,7 +452,7 @@ impl SetReplication {
             }
             Event::Cleared { set: RETAINED_SET, replaced } => {
                 let key = replaced.entry.key();
-                host.hide_retained(
+                host.handle_retained_removed(
                     key,
                     self.node.latest(RETAINED_SET, key).map(|latest| latest.entry.stamp()),
                 );
@@ -461,8 +465,10 @@ impl SetReplication {
                     watcher.upgrade().inspect(|it| it.handle_claim_ended(&latest));
                 }
             }
-            Event::Won { set: ACCESS_CONTROL_SET, winner, .. } => host.show_access(&winner.entry),
-            Event::Cleared { set: ACCESS_CONTROL_SET, replaced } => host.hide_access(replaced.entry.key()),
+            Event::Won { set: ACCESS_CONTROL_SET, winner, .. } => host.handle_access_entry(&winner.entry),
+            Event::Cleared { set: ACCESS_CONTROL_SET, replaced } => {
+                host.handle_access_removed(replaced.entry.key())
+            }
             Event::Won { set: EXCLUSIVE_CLAIMS_SET, winner, replaced } => {
                 self.user_connections.handle_claim(winner.entry.key(), Some(&winner.replica));
                 let is_lost = replaced.is_some_and(|it| {
@@ -482,11 +488,13 @@ impl SetReplication {
 }
 
 impl ReplicatedSets {
-    /// Like [`ReplicatedSets::when_routed`], for a change of any set. The returned channel is closed when the wait is over.
+    /// Like [`ReplicatedSets::when_route_replicated`], for a change of any set. The returned channel is closed when the wait is over.
     pub(crate) fn settled(&self, set: SetId, sequence: u64, now: Instant) -> watch::Receiver<()> {
         let (waiting, settled) = watch::channel(());
         let then = Box::new(move |_| drop(waiting));
-        self.with_replication(now, |replication| replication.when_settled(set, sequence, now, then));
+        self.with_replication(now, |replication| {
+            replication.when_change_replicated(set, sequence, now, then)
+        });
         settled
     }
 
@@ -509,7 +517,7 @@ impl ReplicatedSets {
         let lacked_routes = self.lacks_routes.swap(lacks_routes, Ordering::AcqRel);
         drop(replication);
         if lacked_routes && !lacks_routes {
-            self.context.host.handle_caught_up();
+            self.context.host.handle_route_wait_ended();
         }
         effects.run(self, now);
         self.changed.notify();
@@ -518,7 +526,7 @@ impl ReplicatedSets {
 
     /// Resolves when every live node that can be reached has all that this node has written to a set so far, or has
     /// not confirmed them in time.
-    pub(crate) async fn settle_own(&self, set: SetId) {
+    pub(crate) async fn await_own_changes_replicated(&self, set: SetId) {
         let last = self.last_change(set);
         if last > 0 {
             let _ = self.settled(set, last, clock::now()).changed().await;
@@ -537,7 +545,7 @@ impl EffectsAfterUnlock {
         }
         confirm_all(self.confirmed, now);
         if self.has_met {
-            sets.ended.lock().note_met(now);
+            sets.ended.lock().note_member_met(now);
         }
         for peer in self.abandoned {
             // A later incarnation of the peer may have left during a partition.
@@ -554,11 +562,11 @@ impl EffectsAfterUnlock {
         if let Some(former) = self.restarted {
             sets.streams.inherit_own(&former, now);
             sets.streams.begin_incarnation(&sets.context.me());
-            sets.streams.keep_order(&sets.context.me(), now);
+            sets.streams.pause_behind_inherited_streams(&sets.context.me(), now);
             for link in sets.context.connections() {
                 link.closed.notify_one();
             }
-            sets.watcher.upgrade().inspect(|it| it.handle_incarnation());
+            sets.watcher.upgrade().inspect(|it| it.handle_own_new_incarnation());
             sets.restarted.notify_one();
             sets.context.changes.note();
         }
@@ -594,7 +602,7 @@ impl SetReplication {
                 .find(&incarnation_id.name)
                 .filter(|it| it.has_way_to(incarnation_id) && it.link().is_none())
             {
-                peer.end_route();
+                peer.end_relay_path();
                 peer.handle_liveness(false, now, confirmed);
                 peer.handle_liveness(
                     others.iter().any(|it| it.state.is_some_and(MemberState::is_live)),
@@ -605,7 +613,7 @@ impl SetReplication {
             return None;
         }
         let peer = peers.remove(&incarnation_id.name)?;
-        peer.end_route();
+        peer.end_relay_path();
         peer.handle_liveness(false, now, confirmed);
         // Close the link. If the node still runs, the next HELLO tells it that it was forgotten.
         if let Some(link) = peer.link() {

@@ -61,7 +61,7 @@ impl ReplicatedSets {
                 None => node.clear_saying(set, key, remark, at.ms(), now),
             };
             // Pass the broker the set's own entry, so that both share the message's bytes.
-            replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
+            replication.pass_retained_to_broker(key, RetainedSource::Published, &*self.context.host, now);
             RetainedWrite { sequence: written.seq | mark, stamp: written.stamp }
         })
     }
@@ -92,7 +92,7 @@ impl ReplicatedSets {
         self.with_replication(now, |replication| {
             let (set, mark) = self.retained_set(key);
             let sequence = replication.node.restore(set, key, value, stamp, now)? | mark;
-            replication.show_retained(key, RetainedSource::Published, &*self.context.host, now);
+            replication.pass_retained_to_broker(key, RetainedSource::Published, &*self.context.host, now);
             Some(RetainedWrite { sequence, stamp })
         })
     }
@@ -107,14 +107,19 @@ impl ReplicatedSets {
         self.with_replication(now, |replication| {
             for (topic, value, stamp) in messages {
                 if replication.node.restore(self.retained_set(topic).0, topic, value, stamp, now).is_some() {
-                    replication.show_retained(topic, RetainedSource::Learned, &*self.context.host, now);
+                    replication.pass_retained_to_broker(
+                        topic,
+                        RetainedSource::Learned,
+                        &*self.context.host,
+                        now,
+                    );
                 }
             }
         });
     }
 
     /// Confirms `receipt` when every live node that can be reached has the message, or after `puback_timeout`.
-    pub fn when_retained(&self, retained: RetainedWrite, receipt: Receipt, now: Instant) {
+    pub fn confirm_when_retained_replicated(&self, retained: RetainedWrite, receipt: Receipt, now: Instant) {
         self.with_replication(now, |replication| {
             let (is_local, sequence) = (
                 usize::from(retained.sequence & SITE_LOCAL_SEQUENCE_BIT != 0),
@@ -133,18 +138,23 @@ impl ReplicatedSets {
                     .into_iter()
                     .find_map(|set| replication.node.expire(set, entry.key(), entry.stamp(), now));
                 if expired.is_some() {
-                    self.context.host.hide_retained(entry.key(), Some(entry.stamp()));
+                    self.context.host.handle_retained_removed(entry.key(), Some(entry.stamp()));
                 }
             }
         });
     }
 
     /// Resets the broker's retained messages for these topics to those in the replicated set.
-    pub fn show_retained_anew(&self, keys: &[Box<[u8]>], now: Instant) {
+    pub fn reload_retained_into_broker(&self, keys: &[Box<[u8]>], now: Instant) {
         self.with_replication(now, |replication| {
             for key in keys {
-                if !replication.show_retained(key, RetainedSource::Learned, &*self.context.host, now) {
-                    self.context.host.hide_retained(key, None);
+                if !replication.pass_retained_to_broker(
+                    key,
+                    RetainedSource::Learned,
+                    &*self.context.host,
+                    now,
+                ) {
+                    self.context.host.handle_retained_removed(key, None);
                 }
             }
         });
@@ -172,7 +182,7 @@ impl ReplicatedSets {
     }
 
     /// Returns how long a node may be down or unreachable without bringing cleared retained messages back.
-    pub fn longest_absence(&self) -> Duration {
+    pub fn retained_tombstone_ttl(&self) -> Duration {
         self.context.config.gossip.tombstone_ttl.max(self.context.config.forward.age)
     }
 
@@ -211,7 +221,13 @@ impl SetReplication {
     }
 
     /// Shows the broker the entry that the set has for a topic. Returns whether there is one.
-    fn show_retained(&self, topic: &[u8], source: RetainedSource, host: &dyn Host, now: Instant) -> bool {
+    fn pass_retained_to_broker(
+        &self,
+        topic: &[u8],
+        source: RetainedSource,
+        host: &dyn Host,
+        now: Instant,
+    ) -> bool {
         let latest = self.latest_retained(topic);
         latest.map(|latest| host.show_retained(&latest.entry, source, self.hybrid_time(now))).is_some()
     }

@@ -63,7 +63,11 @@ impl ReplicatedSets {
         let node = &replication.node;
         let mut members = node.members(now);
         for member in &mut members {
-            let relay = self.context.peers.find(&member.replica.name).and_then(|peer| peer.first_hop());
+            let relay = self
+                .context
+                .peers
+                .find(&member.replica.name)
+                .and_then(|peer| peer.destination_and_first_relay());
             if let Some((incarnation_id, via)) = relay
                 && incarnation_id == member.replica
             {
@@ -139,7 +143,7 @@ impl ReplicatedSets {
 
     /// Returns the incarnations that these trie indexes stand for: the live ones, and those that are down or
     /// unreachable.
-    pub fn incarnations_by_presence(
+    pub fn live_and_down_incarnations(
         &self,
         indices: impl IntoIterator<Item = PeerIndex>,
     ) -> (BTreeMap<PeerIndex, IncarnationId>, BTreeMap<PeerIndex, IncarnationId>) {
@@ -186,7 +190,10 @@ impl ReplicatedSets {
 
     /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
     /// not. The members that were `met` include those from before this node's start, which the sets may not know.
-    pub(crate) fn askable(&self, mut met: BTreeSet<NodeName>) -> BTreeMap<NodeName, Option<IncarnationId>> {
+    pub(crate) fn members_to_ask(
+        &self,
+        mut met: BTreeSet<NodeName>,
+    ) -> BTreeMap<NodeName, Option<IncarnationId>> {
         let snapshot = self.status(clock::now());
         for member in &snapshot.members {
             met.remove(&member.replica.name);

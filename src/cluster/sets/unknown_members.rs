@@ -32,19 +32,19 @@ pub(super) struct NodesWithUnknownRoutes {
 impl ReplicatedSets {
     /// Returns whether this node has the routes of any incarnation of the named node.
     pub(in crate::cluster) fn knows_routes_of(&self, name: &NodeName, now: Instant) -> bool {
-        self.starts_with_routes(name, now).next().is_some()
+        self.incarnations_with_routes(name, now).next().is_some()
     }
 
     /// Like [`ReplicatedSets::await_routes_of_node`], but only an incarnation that has restored its sessions counts. Until then, the
     /// sessions may be only in a replica, without routes.
     fn knows_all_routes_of(&self, name: &NodeName, now: Instant) -> bool {
-        self.starts_with_routes(name, now).any(|start| {
+        self.incarnations_with_routes(name, now).any(|start| {
             let has_sessions = self.context.members.published_by(&start).has_sessions;
             has_sessions.unwrap_or_else(|| !self.context.has_way_to(&start))
         })
     }
 
-    fn starts_with_routes(&self, name: &NodeName, now: Instant) -> impl Iterator<Item = IncarnationId> {
+    fn incarnations_with_routes(&self, name: &NodeName, now: Instant) -> impl Iterator<Item = IncarnationId> {
         let members = self.node().members(now);
         members.into_iter().filter(move |member| member.replica.name == *name).filter_map(|member| {
             let is_linked = self.context.has_way_to(&member.replica);
@@ -54,7 +54,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the members that have routes, of which none has arrived.
-    pub(in crate::cluster) fn with_routes_to_come(&self, now: Instant) -> BTreeSet<NodeName> {
+    pub(in crate::cluster) fn members_with_routes_pending(&self, now: Instant) -> BTreeSet<NodeName> {
         let mut members = self.node().members(now);
         members.retain(|it| {
             it.lanes.iter().any(|lane| lane.set == ROUTES_SET && lane.applied.seq == 0 && lane.lag_ops() > 0)
@@ -65,7 +65,7 @@ impl ReplicatedSets {
     /// Returns the members' routes and claims whose first transfer is under way, each with a number that falls as
     /// pieces arrive. A node that remembers its cluster leaves out other sites: it keeps their messages instead of
     /// waiting.
-    pub(crate) fn arriving_lanes(&self) -> Vec<((SetId, IncarnationId), u64)> {
+    pub(crate) fn initial_sync_progress(&self) -> Vec<((SetId, IncarnationId), u64)> {
         let node = self.node();
         let awaited = node.replicas().filter(|it| self.context.config.known.is_empty() || !node.is_far(it));
         let lanes = awaited
@@ -80,7 +80,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the members for which messages wait, and which are not in the replicated sets.
-    pub fn unheard_members(&self) -> Vec<NodeName> {
+    pub fn awaited_members_not_in_sets(&self) -> Vec<NodeName> {
         let mut names: Vec<NodeName> = self.unknown.lock().nodes.keys().cloned().collect();
         let node = self.node();
         names.retain(|name| {
@@ -90,7 +90,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the shared subscriptions that may have members on nodes whose routes are not known.
-    pub(crate) fn former_groups(&self) -> Vec<SubscriptionFilter> {
+    pub(crate) fn groups_of_unknown_members(&self) -> Vec<SubscriptionFilter> {
         self.unknown.lock().groups.iter().cloned().collect()
     }
 
@@ -105,24 +105,24 @@ impl ReplicatedSets {
             .collect()
     }
 
-    /// Like [`ReplicatedSets::note_former_groups`], for the groups that this node has stored.
+    /// Like [`ReplicatedSets::note_groups_of_unknown_members`], for the groups that this node has stored.
     pub fn restore_groups(&self, groups: &BTreeSet<SubscriptionFilter>) {
-        self.context.peers.newcomers.note_groups(groups);
-        self.note_former_groups(groups.iter().cloned());
+        self.context.peers.newcomers.note_known_groups(groups);
+        self.note_groups_of_unknown_members(groups.iter().cloned());
     }
 
     /// Notes that these groups had members on other nodes. Nodes whose routes are not known count as having an offline
     /// member in each, so that the groups' messages wait for them.
-    pub fn note_former_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
+    pub fn note_groups_of_unknown_members(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
         let NodesWithUnknownRoutes { nodes, groups: known } = &mut *self.unknown.lock();
         for group in groups {
             if known.len() < UNKNOWN_MEMBER_GROUPS_MAX && known.insert(group.clone()) {
-                nodes.iter().for_each(|(name, index)| self.add_member(&group, name, *index));
+                nodes.iter().for_each(|(name, index)| self.add_offline_group_member(&group, name, *index));
             }
         }
     }
 
-    fn add_member(&self, group: &SubscriptionFilter, name: &NodeName, peer: PeerIndex) {
+    fn add_offline_group_member(&self, group: &SubscriptionFilter, name: &NodeName, peer: PeerIndex) {
         let members = GroupMemberCount { offline: 1, ..GroupMemberCount::default() };
         self.context.host.set_peer_members(
             group,
@@ -132,20 +132,20 @@ impl ReplicatedSets {
 
     /// Gives a node a route for all topics, and an offline member in each group from before this node's start. Returns
     /// whether the route was added.
-    fn route_all_to(&self, name: &NodeName) -> bool {
+    fn add_catch_all_route(&self, name: &NodeName) -> bool {
         let NodesWithUnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
         let index = (!nodes.contains_key(name))
             .then(|| self.context.peers.index_of(&catch_all_route_incarnation(name)))
             .flatten();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(index) else { return false };
         self.context.host.insert_routes(std::slice::from_ref(&all), index);
-        groups.iter().for_each(|group| self.add_member(group, name, index));
+        groups.iter().for_each(|group| self.add_offline_group_member(group, name, index));
         nodes.insert(name.clone(), index).is_none()
     }
 
-    /// Removes the route for all topics and the group members that `route_all_to` gave a node. Returns whether it had
+    /// Removes the route for all topics and the group members that `add_catch_all_route` gave a node. Returns whether it had
     /// them.
-    fn unroute_all_to(&self, name: &NodeName) -> bool {
+    fn remove_catch_all_route(&self, name: &NodeName) -> bool {
         let NodesWithUnknownRoutes { nodes, groups } = &mut *self.unknown.lock();
         let Some((all, index)) = TopicFilter::parse("#").ok().zip(nodes.remove(name)) else { return false };
         self.context.host.remove_route(&all, index);
@@ -160,7 +160,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the members whose routes are not known.
-    pub(crate) fn unknown_members(&self, now: Instant) -> Vec<KnownPeer> {
+    pub(crate) fn members_with_unknown_routes(&self, now: Instant) -> Vec<KnownPeer> {
         let (former, forget_after) = (&self.context.config.known, self.context.config.gossip.forget_after);
         let forget_after = forget_after.as_millis() as u64;
         let are_known =
@@ -182,7 +182,7 @@ impl ReplicatedSets {
     }
 
     /// Returns the other members of a node's site that cannot be reached.
-    pub(crate) fn absent_members_near(&self, node: &NodeName) -> Vec<KnownPeer> {
+    pub(crate) fn unreachable_site_peers_of(&self, node: &NodeName) -> Vec<KnownPeer> {
         let (mut members, reachable) = (self.transport.known_peers(), self.context.reachable());
         members.retain(|KnownPeer { name, .. }| {
             name != node
@@ -195,7 +195,7 @@ impl ReplicatedSets {
 
     /// Returns whether the routes of a member of this site are not known.
     fn lacks_routes_of_site(&self, now: Instant) -> bool {
-        self.unknown_members(now).iter().any(|member| !self.context.is_far(&member.name))
+        self.members_with_unknown_routes(now).iter().any(|member| !self.context.is_far(&member.name))
     }
 
     fn lacks_routes_of(&self, name: &NodeName, now: Instant) -> bool {
@@ -206,11 +206,11 @@ impl ReplicatedSets {
     }
 
     /// Gives these members a route for all topics, unless their routes are known.
-    pub(crate) fn route_to_unknown(&self, members: &[KnownPeer], now: Instant) {
+    pub(crate) fn add_catch_all_if_routes_unknown(&self, members: &[KnownPeer], now: Instant) {
         for member in members.iter().filter(|member| self.lacks_routes_of(&member.name, now)) {
             self.transport.note_member(member, now);
-            if self.route_all_to(&member.name) {
-                self.streams.close_sieve(&member.name, now);
+            if self.add_catch_all_route(&member.name) {
+                self.streams.start_filtering_forwards_to(&member.name, now);
                 tracing::info!(member = %member.name, "the member's routes are not known, so all messages wait for it; `rumormq forget` ends that");
             }
         }
@@ -218,26 +218,26 @@ impl ReplicatedSets {
 
     /// Begins to keep all of this node's publishes for the sessions of its earlier incarnations, which fetch them once
     /// they are restored.
-    pub(crate) fn route_to_earlier_starts(&self) {
-        let own = self.streams.open_own_stream();
+    pub(crate) fn route_to_earlier_incarnations(&self) {
+        let own = self.streams.open_stream_to_self();
         if self.lacks_routes_of_site(clock::now()) {
             self.context.peers.newcomers.begin(&own);
         }
-        self.route_all_to(self.context.name_of_node());
+        self.add_catch_all_route(self.context.name_of_node());
     }
 
     /// Stops keeping publishes for the sessions of this node's earlier incarnations.
-    pub(crate) fn unroute_earlier_starts(&self) {
+    pub(crate) fn unroute_earlier_incarnations(&self) {
         self.review_newcomers(clock::now());
         self.context.peers.newcomers.end();
-        self.unroute_all_to(self.context.name_of_node());
+        self.remove_catch_all_route(self.context.name_of_node());
     }
 
     /// Returns when to review the members that are unknown, new or unreachable, unless the topology changes before.
     pub(crate) fn poll_members_timeout(&self, now: Instant) -> Option<Instant> {
         let (peers, unknown) = (&self.context.peers, self.unknown.lock().nodes.clone());
         let expects_routes = peers.newcomers.has_any()
-            || unknown.keys().any(|name| peers.find(name).is_some_and(|peer| peer.is_reached()));
+            || unknown.keys().any(|name| peers.find(name).is_some_and(|peer| peer.was_just_reachable()));
         let is_any_down = !unknown.is_empty()
             || !self.context.reaches_all()
             || self
@@ -245,7 +245,7 @@ impl ReplicatedSets {
                 .members_in(|state| matches!(state, MemberState::Dead | MemberState::Stopped))
                 .next()
                 .is_some();
-        let knows_all = self.started.checked_add(self.context.forget_after());
+        let knows_all = self.started.checked_add(self.context.silent_member_route_expiry());
         earliest([
             expects_routes.then(|| next_busy_tick(now)),
             is_any_down.then(|| next_waiting_tick(now)),
@@ -262,15 +262,15 @@ impl ReplicatedSets {
             self.transport.announce(KNOWS_ALL_MEMBERS_KEY, "yes".to_owned());
         }
         if !unknown.is_empty() && self.transport.recent_members(now).is_empty() && !self.context.has_links() {
-            self.unroute_earlier_starts();
+            self.unroute_earlier_incarnations();
         }
         for name in unknown.keys().filter(|name| *name != self.context.name_of_node()) {
             let has_left = self.has_left(name);
             let is_gone = has_left || !self.transport.recent_members(now).contains(name);
-            if !is_gone && (!self.knows_all_routes_of(name, now) || self.has_returning()) {
+            if !is_gone && (!self.knows_all_routes_of(name, now) || self.has_just_restarted_member()) {
                 continue;
             }
-            self.unroute_all_to(name);
+            self.remove_catch_all_route(name);
             let is_member = self.node().replicas().any(|incarnation_id| incarnation_id.name == *name);
             if let Some(peer) = (!is_member).then(|| self.context.peers.remove(name)).flatten() {
                 self.abandon_buffer(&peer, has_left, now);

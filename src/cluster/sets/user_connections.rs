@@ -56,7 +56,7 @@ impl ReplicatedSets {
     }
 
     /// Gives up a claim of this node, unless the client has connected to another one since.
-    pub fn release_connection(&self, user: &str, id: &str, now: Instant) {
+    pub fn release_user_connection(&self, user: &str, id: &str, now: Instant) {
         let key = key(user, id);
         self.with_replication(now, |replication| {
             if replication.node.retire(EXCLUSIVE_CLAIMS_SET, &key, clock::cluster_ms(), now).is_some() {

@@ -50,7 +50,7 @@ impl SharedMessageStore {
 
     /// Tells the other nodes with connected members of a group that its messages wait here. Other sites are told only
     /// if the members here are stalled.
-    pub fn ask_for_members(
+    pub fn announce_group_backlog(
         &self,
         share: &SubscriptionFilter,
         peers: &[PeerGroupMembers],
@@ -59,13 +59,18 @@ impl SharedMessageStore {
         let with_members = peers.iter().filter(|it| it.members.connected > 0);
         for (node, peer) in with_members.filter_map(|it| self.context.reached(it.peer)) {
             if load == GroupMemberLoad::Stalled || !self.context.has_sites() || peer.is_near() {
-                self.tell_load(&node, share, load);
+                self.send_group_member_load(&node, share, load);
             }
         }
     }
 
     /// Tells a node the load of the members that a group has on this one.
-    pub fn tell_load(&self, to: &IncarnationId, share: &SubscriptionFilter, members: GroupMemberLoad) {
+    pub fn send_group_member_load(
+        &self,
+        to: &IncarnationId,
+        share: &SubscriptionFilter,
+        members: GroupMemberLoad,
+    ) {
         if let Some(peer) = self.context.peers.find(&to.name) {
             peer.send(to, |out| {
                 append_small_frame(

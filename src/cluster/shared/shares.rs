@@ -93,7 +93,7 @@ impl SharedMessageStore {
             while held.bytes() > self.context.blocks().budget().memory && held.drop_oldest() {
                 result.dropped += 1;
             }
-            result.dropped += self.keep_limit(held, waiting);
+            result.dropped += self.drop_oldest_over_limit(held, waiting);
             result
         })
     }
@@ -107,14 +107,16 @@ impl SharedMessageStore {
         is_awaited: bool,
     ) -> (AppendedJob, u64) {
         self.change(|SharedMessageTable { held, waiting, .. }| {
-            (waiting.append_job(share, message, key, is_awaited), self.keep_limit(held, waiting))
+            (waiting.append_job(share, message, key, is_awaited), self.drop_oldest_over_limit(held, waiting))
         })
     }
 
     /// Drops the oldest messages beyond the operator's limit, and returns their number.
-    fn keep_limit(&self, held: &mut UnackedSharedMessages, waiting: &mut NamedBacklogs) -> u64 {
+    fn drop_oldest_over_limit(&self, held: &mut UnackedSharedMessages, waiting: &mut NamedBacklogs) -> u64 {
         let mut dropped = 0;
-        while self.is_limited() && held.bytes() + waiting.bytes() > self.context.config.max_shared_bytes {
+        while self.has_message_limit()
+            && held.bytes() + waiting.bytes() > self.context.config.max_shared_bytes
+        {
             if held.drop_oldest() {
                 dropped += 1;
                 continue;
@@ -126,7 +128,7 @@ impl SharedMessageStore {
             let exit = waiting.loss_of_oldest(&share, LossReason::Limit);
             let lost = waiting.drop_oldest(&share);
             dropped += lost.count();
-            self.context.blocks().note_exit(exit, BacklogReceiver::Group(&share), || lost);
+            self.context.blocks().note_messages_removed(exit, BacklogReceiver::Group(&share), || lost);
         }
         dropped
     }
@@ -144,15 +146,17 @@ impl SharedMessageStore {
     }
 
     /// Returns whether the operator has limited the messages that this node keeps.
-    pub fn is_limited(&self) -> bool {
+    pub fn has_message_limit(&self) -> bool {
         self.context.config.max_shared_bytes < UNLIMITED
     }
 
     /// Returns the number of shared messages that no member has acknowledged, as far as this node keeps copies of them.
-    pub fn unacknowledged_shares(&self) -> usize {
+    pub fn unacknowledged_message_count(&self) -> usize {
         self.change(|SharedMessageTable { held, waiting, .. }| {
             let of_groups = waiting.backlogs().filter(|(share, _)| share.share.is_some());
-            held.count() + waiting.lent_count() + of_groups.map(|(_, backlog)| backlog.len()).sum::<usize>()
+            held.count()
+                + waiting.leased_or_paused_count()
+                + of_groups.map(|(_, backlog)| backlog.len()).sum::<usize>()
         })
     }
 
@@ -243,14 +247,14 @@ impl SharedMessageStore {
         let was_due = !table.due.is_empty();
         let result = change(&mut table);
         for (share, name) in table.held.take_lost() {
-            let exit = BacklogRemovalReason::PossibleLoss(if self.is_limited() {
+            let exit = BacklogRemovalReason::PossibleLoss(if self.has_message_limit() {
                 LossReason::Limit
             } else {
                 LossReason::Budget
             });
             self.context
                 .blocks()
-                .note_exit(exit, BacklogReceiver::Group(&share), || CountedPublishIds::one(name));
+                .note_messages_removed(exit, BacklogReceiver::Group(&share), || CountedPublishIds::one(name));
         }
         self.held_bytes.store(table.held.bytes(), Ordering::Relaxed);
         let count = table.waiting.count();
@@ -297,7 +301,7 @@ impl SharedMessageStore {
     /// Returns the origins that will themselves redeliver the shared-subscription messages which they had sent to
     /// `holder`. They do so only when `holder` is gone. Origins in other sites are left out: they learn of that late,
     /// and may fail first.
-    pub fn origins_that_share_again(&self, holder: &IncarnationId) -> Vec<u64> {
+    pub fn origins_that_redeliver(&self, holder: &IncarnationId) -> Vec<u64> {
         let mut origins = self.context.reachable();
         origins.push(self.context.me());
         origins.retain(|origin| !self.context.is_far(&origin.name) && self.sets.is_gone(holder));
@@ -314,7 +318,8 @@ impl SharedMessageStore {
         for holder in holders {
             // The receiving node has stored these messages, so they are deleted from this disk. A restart must not send
             // them again.
-            let written = self.context.peers.find(&holder.name).map(|peer| peer.stream().take_handed_on());
+            let written =
+                self.context.peers.find(&holder.name).map(|peer| peer.stream().take_copies_stored_by_peer());
             self.change(|table| {
                 for copy in written.into_iter().flatten() {
                     table.held.get_mut(copy).into_iter().for_each(|kept| kept.entry.on_disk = None);

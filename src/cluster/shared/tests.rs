@@ -120,7 +120,7 @@ impl Stored {
     fn take(&mut self) -> Option<GroupBacklogEntry> {
         if let Some(run) = self.waiting.change(&share(), |backlog| backlog.poll_load(0, 1)) {
             let (entries, _) =
-                self.blocks.load_now(&run).expect("it is here").entries(InstantWallConverter::read());
+                self.blocks.load_blocking(&run).expect("it is here").entries(InstantWallConverter::read());
             assert!(self.waiting.handle_loaded(&share(), &run, entries));
         }
         let first = self.waiting.backlog(&share())?.loaded_from(0).next()?.clone();
@@ -158,7 +158,7 @@ fn a_message_that_comes_back_gets_its_place_again() {
 #[test]
 fn a_message_is_on_disk_until_another_node_has_it() {
     let mut stored = Stored::with(1);
-    let receipt = stored.take().expect("the message").take_receipts()();
+    let receipt = stored.take().expect("the message").take_receipt_factory()();
     assert_eq!(stored.save().loose.len(), 1, "it is on its way");
     drop(receipt);
     assert_eq!(stored.save().loose.len(), 0);

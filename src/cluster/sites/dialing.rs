@@ -23,7 +23,7 @@ const NEVER_LINKED_SITE_REDIAL_PAUSE: Duration = Duration::from_secs(6 * 3600);
 pub struct SiteDialTarget<'a> {
     /// The addresses of the other site's nodes, the most promising first.
     pub addresses: &'a [String],
-    /// Whether this site has a direct WAN link to the other site. `is_reached` also counts paths through third sites.
+    /// Whether this site has a direct WAN link to the other site. `was_just_reachable` also counts paths through third sites.
     pub has_wan_link: bool,
     pub is_reached: bool,
     /// The number of nodes of this site that dial before this node.
@@ -44,7 +44,7 @@ pub struct SiteDialer {
 }
 
 impl SiteDialer {
-    /// Returns the address to dial now, if any. Call [`SiteDialer::handle_ended`] when the attempt or its WAN link has
+    /// Returns the address to dial now, if any. Call [`SiteDialer::handle_attempt_ended`] when the attempt or its WAN link has
     /// ended.
     pub fn poll<'a>(&mut self, target: SiteDialTarget<'a>, now: Instant) -> Option<&'a String> {
         self.due = None;
@@ -79,7 +79,7 @@ impl SiteDialer {
     }
 
     /// Handles the end of an attempt.
-    pub fn handle_ended(&mut self, now: Instant) {
+    pub fn handle_attempt_ended(&mut self, now: Instant) {
         (self.is_running, self.ended) = (false, Some(now));
     }
 }

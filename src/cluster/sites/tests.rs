@@ -70,7 +70,7 @@ fn a_site_that_is_reached_through_a_third_is_dialled_once_at_each_address() {
         rank: 0,
         is_second: false,
     };
-    let attempt = |now| dialer.poll(target, now).inspect(|_| dialer.handle_ended(now));
+    let attempt = |now| dialer.poll(target, now).inspect(|_| dialer.handle_attempt_ended(now));
     let dialled: Vec<_> =
         (0..3600).map(|secs| began + Duration::from_secs(secs)).filter_map(attempt).collect();
     assert_eq!(dialled, ["a:1", "b:1"]);

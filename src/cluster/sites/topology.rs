@@ -107,7 +107,7 @@ pub fn wan_links_of<'a>(
                 .map(|(end, wan_link)| (holder, end, *wan_link)),
         );
     }
-    wan_links.thin_sort_by_key(|(.., wan_link)| Reverse(wan_link.id));
+    wan_links.small_code_sort_by_key(|(.., wan_link)| Reverse(wan_link.id));
     wan_links
 }
 

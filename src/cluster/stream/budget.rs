@@ -41,12 +41,12 @@ impl ForwardBudget {
     }
 
     /// Signals that a stream needs paged-out forwards read into memory.
-    pub fn want_load(&self) {
+    pub fn request_page_in(&self) {
         self.loads.notify_one();
     }
 
     /// Resolves when a stream needs paged-out forwards read into memory.
-    pub async fn load_wanted(&self) {
+    pub async fn page_in_requested(&self) {
         self.loads.notified().await;
     }
 
@@ -56,7 +56,7 @@ impl ForwardBudget {
     }
 
     /// Returns whether publishers wait until their messages for an unreachable node are stored.
-    pub fn waits_for_storage(&self) -> bool {
+    pub fn publishers_wait_for_storage(&self) -> bool {
         self.waits_for_storage.load(Ordering::Relaxed)
     }
 
@@ -72,7 +72,7 @@ impl ForwardBudget {
 
     /// Returns whether the buffers hold more than twice as much as they may. Then slowing down publishers was not
     /// enough.
-    pub fn is_far_over(&self) -> bool {
+    pub fn is_over_twice_the_limit(&self) -> bool {
         self.used() > self.max.saturating_mul(2)
     }
 }
@@ -99,12 +99,12 @@ impl StreamBudgetCharge {
     #[inline]
     pub fn set(&mut self, bytes: usize) {
         if bytes >= self.charged + 2 * FORWARD_BUDGET_STEP_BYTES || bytes < self.charged {
-            self.settle(bytes - bytes % FORWARD_BUDGET_STEP_BYTES);
+            self.set_charged_bytes(bytes - bytes % FORWARD_BUDGET_STEP_BYTES);
         }
     }
 
     #[cold]
-    fn settle(&mut self, bytes: usize) {
+    fn set_charged_bytes(&mut self, bytes: usize) {
         debug_assert!(self.budget.used() >= self.charged, "the budget lacks this stream's bytes");
         // Relaxed ordering is enough: the sum need only be approximate, and it guards no other memory.
         if bytes >= self.charged {
@@ -118,7 +118,7 @@ impl StreamBudgetCharge {
 
 impl Drop for StreamBudgetCharge {
     fn drop(&mut self) {
-        self.settle(0);
+        self.set_charged_bytes(0);
     }
 }
 

@@ -79,7 +79,7 @@ pub enum ForwardSequenceVerdict {
 impl InboundStreamProgress {
     /// Notes a forward from the origin, which carries the publish `number`. Returns what to do with it.
     pub fn admit(&mut self, sequence: u64, number: u64) -> ForwardSequenceVerdict {
-        let last = self.sequence_for_origin();
+        let last = self.origin_resume_sequence();
         match sequence {
             _ if sequence <= last => ForwardSequenceVerdict::Duplicate,
             _ if sequence > last + 1 => ForwardSequenceVerdict::Gap,
@@ -111,13 +111,13 @@ impl InboundStreamProgress {
     }
 
     /// Returns the position after which the origin itself has to continue sending.
-    pub fn sequence_for_origin(&self) -> u64 {
+    pub fn origin_resume_sequence(&self) -> u64 {
         self.overtaken.unwrap_or(self.sequence)
     }
 
     /// Notes that no member of a group has taken the last forward. The origin has to store it before its publisher is answered.
     pub fn note_returned(&mut self) {
-        self.returned = Some(self.sequence_for_origin());
+        self.returned = Some(self.origin_resume_sequence());
     }
 
     /// Notes that no forward up to `to` will come.
@@ -129,7 +129,7 @@ impl InboundStreamProgress {
     /// Handles the origin's notice that no forward up to `to` will come. It is ignored if a relay has dropped an
     /// earlier forward.
     pub fn handle_skip(&mut self, ForwardSkip { to, after }: ForwardSkip, is_relayed: bool) {
-        if !is_relayed || after <= self.sequence_for_origin() {
+        if !is_relayed || after <= self.origin_resume_sequence() {
             self.skip(to);
         }
     }
@@ -141,7 +141,7 @@ impl InboundStreamProgress {
 
     /// Returns the position up to which the origin may delete its forwards. `pinned` is the lowest position after which
     /// a session has yet to read them.
-    fn released(&self, pinned: Option<u64>) -> u64 {
+    fn deletable_up_to(&self, pinned: Option<u64>) -> u64 {
         [pinned, self.stored, self.held, self.is_new.then_some(0)]
             .into_iter()
             .flatten()
@@ -155,7 +155,7 @@ impl InboundStreamProgress {
 
     /// Returns whether the origin may forget more forwards than it was last told.
     pub fn has_news(&self, pinned: Option<u64>) -> bool {
-        self.told < self.released(pinned)
+        self.told < self.deletable_up_to(pinned)
     }
 
     /// Returns the position of this node's sessions in the stream.
@@ -172,20 +172,20 @@ impl InboundStreamProgress {
     /// other code changes them while it holds the stream's lock.
     pub fn acknowledgement(&mut self, floors: &StreamRetentionPins, origin: u64) -> ForwardAck {
         let pinned = floors.of(origin);
-        self.told = self.released(pinned);
+        self.told = self.deletable_up_to(pinned);
         // The origin must store these forwards: their session may still be in the replica of an earlier incarnation of
         // this node.
         let is_held = self.held.is_some() || self.is_new;
         let is_pinned = pinned.is_some() || is_held || floors.lacks_disk || self.returned.is_some();
-        let sequence = self.settled().sequence.min(self.sequence_for_origin());
+        let sequence = self.settled().sequence.min(self.origin_resume_sequence());
         self.returned.take_if(|returned| *returned <= sequence);
-        ForwardAck { sequence, released: self.told.min(self.sequence_for_origin()), is_pinned }
+        ForwardAck { sequence, released: self.told.min(self.origin_resume_sequence()), is_pinned }
     }
 
     /// Like [`InboundStreamProgress::acknowledgement`], for a node that delivers in the origin's place. Returns the positions up to
     /// which forwards are accepted, and up to which they may be deleted.
     pub fn acknowledgement_for_heir(&self, floors: &StreamRetentionPins, origin: u64) -> (u64, u64) {
-        (self.settled().sequence, self.released(floors.of(origin)))
+        (self.settled().sequence, self.deletable_up_to(floors.of(origin)))
     }
 
     /// Notes a QoS 0 publish. Returns `false` if a newer one has arrived on another link or path. Then this one would
@@ -263,11 +263,11 @@ impl InboundStreams {
 
     /// Records which members were reachable when this node finished recovering from its restart. An older origin that
     /// is not among them may later bring both a replica of an earlier incarnation and the messages for it.
-    pub fn note_settled(&self, me: &IncarnationId, members: BTreeSet<u64>) {
+    pub fn note_reachable_at_recovery(&self, me: &IncarnationId, members: BTreeSet<u64>) {
         *self.settled_with.lock() = Some((me.incarnation, members));
     }
 
-    fn was_out_of_reach(&self, origin: &IncarnationId) -> bool {
+    fn was_unreachable_at_recovery(&self, origin: &IncarnationId) -> bool {
         let settled_with = self.settled_with.lock();
         settled_with
             .as_ref()
@@ -276,7 +276,7 @@ impl InboundStreams {
 
     /// Returns the newly met origins that must keep all their forwards, for sessions of this node's earlier
     /// incarnations.
-    pub fn new_origins(&self) -> BTreeSet<u64> {
+    pub fn origins_keeping_all_forwards(&self) -> BTreeSet<u64> {
         self.all()
             .iter()
             .filter(|(_, stream)| stream.lock().is_new)
@@ -286,7 +286,7 @@ impl InboundStreams {
 
     /// Lets these newly met origins delete their forwards, because no session of this node's earlier incarnations needs
     /// them.
-    pub fn end_new(&self, origins: &BTreeSet<u64>) {
+    pub fn let_origins_delete_forwards(&self, origins: &BTreeSet<u64>) {
         self.all()
             .iter()
             .filter(|(origin, _)| origins.contains(&origin_id_of(origin)))
@@ -298,7 +298,7 @@ impl InboundStreams {
         let new = || {
             let stored = self.are_stored.load(Ordering::Acquire).then_some(0);
             let held = (self.are_held() || self.needed.lock().contains(&origin_id_of(origin))).then_some(0);
-            let is_new = !self.needed.lock().is_empty() || self.was_out_of_reach(origin);
+            let is_new = !self.needed.lock().is_empty() || self.was_unreachable_at_recovery(origin);
             Arc::new(Mutex::new(InboundStreamProgress {
                 stored,
                 held,
@@ -324,7 +324,7 @@ impl InboundStreams {
         self.streams
             .lock()
             .iter()
-            .map(|(origin, received)| (origin.clone(), received.lock().sequence_for_origin()))
+            .map(|(origin, received)| (origin.clone(), received.lock().origin_resume_sequence()))
             .collect()
     }
 
@@ -332,7 +332,7 @@ impl InboundStreams {
     pub fn forget_ended(&self, is_present: impl Fn(&IncarnationId) -> bool) {
         let mut ended: Vec<IncarnationId> = self.streams.lock().keys().cloned().collect();
         ended.retain(|origin| !is_present(origin));
-        ended.thin_sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
+        ended.small_code_sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
         for origin in ended.iter().skip(ENDED_INBOUND_STREAMS_MAX) {
             self.streams.lock().remove(origin);
         }

@@ -110,7 +110,7 @@ impl BacklogEntry for Forward {
         self.is_loaded
     }
 
-    fn sealable(&self) -> Option<&Arc<Message>> {
+    fn message_for_block(&self) -> Option<&Arc<Message>> {
         let has_shares = self.shares.as_ref().is_some_and(|shares| shares.only || !shares.list.is_empty());
         (self.receipt.is_none() && !has_shares).then_some(&self.message)
     }
@@ -181,7 +181,7 @@ impl ForwardLog {
     /// One call checks only a few thousand entries, so that the stream is not locked for long.
     pub fn last_older_than(&mut self, position: u64, age: Duration, now: Instant) -> Option<u64> {
         const MAX: usize = 4096;
-        self.has_runs_since = self.has_runs().then(|| self.has_runs_since.unwrap_or(now));
+        self.has_runs_since = self.has_messages_in_blocks().then(|| self.has_runs_since.unwrap_or(now));
         let is_old = |forward: &&Forward| now.saturating_duration_since(forward.since) >= age;
         if self.loaded_from(position).next().is_some() {
             return self.loaded_from(position).take(MAX).take_while(is_old).last().map(|it| it.sequence);
@@ -200,7 +200,7 @@ impl ForwardLog {
 
     /// Returns the position at which the forwards from `position` on add up to `bytes`, or the last position if they
     /// never do.
-    pub fn last_within(&self, mut position: u64, bytes: usize) -> Option<u64> {
+    pub fn position_after_bytes(&self, mut position: u64, bytes: usize) -> Option<u64> {
         let (mut sum, mut last) = (0, None);
         while let Some(next) = self.next_number(position).filter(|_| sum < bytes) {
             let loose = self.loose().get(self.index_of(next)).filter(|it| it.sequence == next);
@@ -214,7 +214,7 @@ impl ForwardLog {
     /// Removes the forwards in memory for which `take` returns `true`.
     pub fn take_if(&mut self, take: impl FnMut(&Forward) -> bool) -> Vec<Forward> {
         let taken = self.backlog.take_if(take);
-        self.note_gone(&taken);
+        self.mark_for_deletion(&taken);
         taken
     }
 
@@ -222,11 +222,11 @@ impl ForwardLog {
     /// memory.
     pub fn seal(&mut self, window: (u64, usize), blocks: &BlockStore) {
         let sealed = self.backlog.seal(window, blocks, true, InstantWallConverter::read());
-        self.note_gone(&sealed);
+        self.mark_for_deletion(&sealed);
     }
 
     /// Marks the individually stored entries of these forwards for deletion.
-    pub fn note_gone<'a>(&mut self, forwards: impl IntoIterator<Item = &'a Forward>) {
+    pub fn mark_for_deletion<'a>(&mut self, forwards: impl IntoIterator<Item = &'a Forward>) {
         self.obsolete.extend(forwards.into_iter().map(|it| it.sequence).filter(|it| self.singles.remove(it)));
     }
 
@@ -260,7 +260,7 @@ impl ForwardLog {
     }
 
     /// Returns which runs of paged-out forwards to write and delete since the last call. A new keeper gets all runs.
-    pub fn save_runs(&mut self) -> MessageRunChanges {
+    pub fn take_run_changes(&mut self) -> MessageRunChanges {
         let mut changes = self.runs.update(&self.backlog);
         if std::mem::take(&mut self.resend.1) {
             changes.added = self.runs.iter().cloned().collect();

@@ -56,7 +56,7 @@ pub struct ForwardStream {
     expired: u64,
     /// How many accepted forwards were dropped while the destination might still need them.
     unkept: u64,
-    /// The dropped forwards that are still to be [reported as lost](ForwardStream::note_loss).
+    /// The dropped forwards that are still to be [reported as lost](ForwardStream::report_dropped_as_lost).
     dropped: CountedPublishIds,
     limits: ForwardLimits,
     charge: StreamBudgetCharge,
@@ -153,7 +153,7 @@ impl ForwardStream {
         let mut forward = Forward::new(self.last, SavedForward { publication, message, since: now });
         (forward.shares, forward.receipt) = (shares, receipt);
         self.log.backlog.push(forward);
-        self.charge.set(self.waiting().1);
+        self.charge.set(self.unacked_count_and_bytes().1);
     }
 
     /// Appends the forwards of another stream. No publisher waits for them.
@@ -164,19 +164,19 @@ impl ForwardStream {
             match item {
                 BacklogItem::Loose(it) => self.push(it.publication, it.message, None, None, it.since),
                 BacklogItem::Stub(stub) => {
-                    let mut stubs = stub.with_following(&mut items);
+                    let mut stubs = stub.collect_consecutive(&mut items);
                     (self.last + 1..).zip(&mut stubs).for_each(|(number, stub)| stub.number = number);
                     self.last += stubs.len() as u64;
                     self.log.backlog.push_stubs(stubs);
                 }
             }
         }
-        self.recount();
+        self.recount_accepted();
     }
 
     /// Notes that the destination of the last forward cannot be reached, so that its publisher does not wait for it.
-    pub fn confirm_last(&mut self, done: &mut Vec<Receipt>) {
-        self.let_go(self.last, |_| true, done);
+    pub fn unblock_last_publisher(&mut self, done: &mut Vec<Receipt>) {
+        self.unblock_publishers_while(self.last, |_| true, done);
     }
 
     /// Returns the number of the newest forward that was ever appended.
@@ -186,7 +186,7 @@ impl ForwardStream {
 
     /// Returns the position of the newest forward that is kept, or 0. The destination will eventually reach that
     /// position.
-    pub fn last_to_send(&self) -> u64 {
+    pub fn newest_kept_position(&self) -> u64 {
         self.log.last_number()
     }
 
@@ -202,7 +202,7 @@ impl ForwardStream {
 
     /// Returns whether the stream has reached its own limits, or all buffers together have reached theirs.
     pub fn is_full(&self) -> bool {
-        let (messages, bytes) = self.waiting();
+        let (messages, bytes) = self.unacked_count_and_bytes();
         messages >= self.limits.messages || bytes >= self.limits.bytes || self.charge.budget().is_over()
     }
 
@@ -217,16 +217,16 @@ impl ForwardStream {
         // Caps the position, so that a peer which claims a huge one cannot make the sequence numbers overflow.
         let received = received.min(u64::MAX / 4);
         if received > self.last {
-            self.continue_after(received);
+            self.renumber_after(received);
         }
         // The destination may be ahead of what was sent from here, if another node has delivered forwards in this
         // node's place.
         self.sent_ever = self.sent_ever.max(received);
-        self.take_back(received, now);
+        self.mark_unaccepted_after(received, now);
         // The destination may have the newest forwards only in memory, so this node stores them. The next
         // acknowledgement tells which may be deleted.
-        if self.charge.budget().waits_for_storage() && received >= self.first {
-            self.handle_pinned(received, done);
+        if self.charge.budget().publishers_wait_for_storage() && received >= self.first {
+            self.handle_received_not_durable(received, done);
         }
         self.accept(received, now, done);
         self.acked = received;
@@ -247,18 +247,18 @@ impl ForwardStream {
 
     /// Renumbers the unaccepted forwards to follow `received`, which is beyond this stream's last position. The
     /// destination may remember an earlier stream of this incarnation, which was dropped when the peer was removed.
-    pub fn continue_after(&mut self, received: u64) {
+    pub fn renumber_after(&mut self, received: u64) {
         let (first, shift) = (self.first, received + 1 - self.first);
         let mut items = self.log.backlog.split_off(first).peekable();
         while let Some(item) = items.next() {
             match item {
                 BacklogItem::Loose(mut forward) => {
-                    self.log.note_gone([&forward]);
+                    self.log.mark_for_deletion([&forward]);
                     forward.sequence += shift;
                     self.log.backlog.push(forward);
                 }
                 BacklogItem::Stub(stub) => {
-                    let mut stubs = stub.with_following(&mut items);
+                    let mut stubs = stub.collect_consecutive(&mut items);
                     stubs.iter_mut().for_each(|stub| stub.number += shift);
                     self.log.backlog.push_stubs(stubs);
                 }
@@ -272,17 +272,17 @@ impl ForwardStream {
 
     /// Marks the forwards after `received` as unaccepted again, because the destination has restarted and lost them.
     /// Those that are still kept are sent again.
-    fn take_back(&mut self, received: u64, now: Instant) {
+    fn mark_unaccepted_after(&mut self, received: u64, now: Instant) {
         if received + 1 < self.first {
             self.drop_accepted_shares();
             let (first, from) = (self.first, self.log.index_of(received + 1));
             self.log
                 .backlog
-                .loose_mut(from)
+                .in_memory_entries_mut(from)
                 .take_while(|it| it.sequence < first)
                 .for_each(|it| it.since = now);
             self.first = received + 1;
-            self.recount();
+            self.recount_accepted();
         }
     }
 
@@ -297,7 +297,7 @@ impl ForwardStream {
     }
 
     /// Returns the longest time that an acknowledgement has taken lately, with the queues of all hops.
-    pub fn slowest_answer(&self) -> Duration {
+    pub fn slowest_recent_ack(&self) -> Duration {
         self.pace.slowest
     }
 
@@ -351,7 +351,7 @@ impl ForwardStream {
         if next - self.first >= DELAYED_FORWARDS_WINDOW
             && !self.pace.is_far
             && self.is_late()
-            && next - self.first >= self.late_window()
+            && next - self.first >= self.delayed_forwards_window()
         {
             return None;
         }
@@ -373,14 +373,15 @@ impl ForwardStream {
 
     /// Returns the copy numbers of the shared-subscription messages that the destination has stored since the last
     /// call. This node can delete them from its own disk.
-    pub fn take_handed_on(&mut self) -> Vec<u64> {
+    pub fn take_copies_stored_by_peer(&mut self) -> Vec<u64> {
         std::mem::take(&mut self.handed_on)
     }
 
     /// Withdraws from the queued forwards the shared subscriptions whose copy numbers `is_revoked` accepts, because
     /// members on other nodes get these messages now.
     pub fn revoke(&mut self, is_revoked: impl Fn(u64) -> bool) {
-        for shares in self.log.backlog.loose_mut(0).filter_map(|forward| forward.shares.as_mut()) {
+        for shares in self.log.backlog.in_memory_entries_mut(0).filter_map(|forward| forward.shares.as_mut())
+        {
             shares.list.retain(|share| !is_revoked(share.copy));
         }
     }
@@ -396,8 +397,8 @@ impl ForwardStream {
 
     /// Notes that the destination has the forwards up to `sequence`, but does not keep them safe. Their publishers wait
     /// until this node has stored them.
-    pub fn handle_pinned(&mut self, sequence: u64, done: &mut Vec<Receipt>) {
-        self.let_go(self.first, |forward| forward.sequence <= sequence, done);
+    pub fn handle_received_not_durable(&mut self, sequence: u64, done: &mut Vec<Receipt>) {
+        self.unblock_publishers_while(self.first, |forward| forward.sequence <= sequence, done);
         (self.pinned_through, self.is_overdue) = (self.pinned_through.max(sequence.min(self.last)), true);
     }
 
@@ -410,7 +411,7 @@ impl ForwardStream {
     fn accept(&mut self, sequence: u64, now: Instant, done: &mut Vec<Receipt>) -> u64 {
         let (sequence, before, from) =
             (sequence.min(self.last), self.accepted.0, self.log.index_of(self.first));
-        for forward in self.log.backlog.loose_mut(from).take_while(|it| it.sequence <= sequence) {
+        for forward in self.log.backlog.in_memory_entries_mut(from).take_while(|it| it.sequence <= sequence) {
             if let (None, Some(shares)) = (&forward.receipt, &forward.shares)
                 && forward.sequence > self.pinned_through
             {
@@ -427,11 +428,11 @@ impl ForwardStream {
             self.void += usize::from(forward.shares.is_some());
         }
         self.first = self.first.max(sequence + 1);
-        self.go_on(done);
-        if self.log.has_runs() {
+        self.advance_past_dropped(done);
+        if self.log.has_messages_in_blocks() {
             let first = self.first;
             self.log.backlog.unload(|run| run.last() < first);
-            self.recount();
+            self.recount_accepted();
         }
         self.pace.handle_ack(sequence, now);
         self.acked = self.acked.max(sequence);
@@ -440,20 +441,20 @@ impl ForwardStream {
 
     /// Drops the accepted forwards up to this one.
     fn release(&mut self, released: u64) {
-        let had_runs = self.log.has_runs();
+        let had_runs = self.log.has_messages_in_blocks();
         self.log.backlog.remove_through(released.min(self.first - 1), |forward| {
             self.accepted =
                 (self.accepted.0.saturating_sub(1), self.accepted.1.saturating_sub(forward.size()));
             self.void -= usize::from(forward.shares.is_some() && self.void > 0);
         });
         if had_runs {
-            self.recount();
+            self.recount_accepted();
         }
     }
 
     /// Advances `first` past dropped forwards. Adds to `done` the receipts that waited for storage, and whose forwards
     /// are now accepted or dropped.
-    fn go_on(&mut self, done: &mut Vec<Receipt>) {
+    fn advance_past_dropped(&mut self, done: &mut Vec<Receipt>) {
         self.skip_gap();
         if !self.awaiting_storage.is_empty() {
             let accepted = self.pinned_through + 1..self.first;
@@ -467,11 +468,11 @@ impl ForwardStream {
         if self.sent < self.first {
             self.under_way = 0;
         }
-        self.charge.set(self.waiting().1);
+        self.charge.set(self.unacked_count_and_bytes().1);
     }
 
     /// Counts the accepted forwards again, after a change that was not at either end of the stream.
-    fn recount(&mut self) {
+    fn recount_accepted(&mut self) {
         self.accepted = self.log.size_before(self.first);
         self.skip_gap();
     }
@@ -479,21 +480,35 @@ impl ForwardStream {
     /// Confirms the receipts of forwards that were appended before `now - patience`. Their publishers do not wait for
     /// the acknowledgement any longer: it is enough that the forwards are in the buffer, and stored if clients wait
     /// for that.
-    pub fn confirm_receipts(&mut self, now: Instant, patience: Duration, done: &mut Vec<Receipt>) {
-        if !self.charge.budget().waits_for_storage() {
+    pub fn confirm_overdue_receipts(&mut self, now: Instant, patience: Duration, done: &mut Vec<Receipt>) {
+        if !self.charge.budget().publishers_wait_for_storage() {
             self.confirm_stored(u64::MAX, done);
         }
         if self.receipts > 0 {
-            self.let_go(self.first, |forward| now.saturating_duration_since(forward.since) >= patience, done);
+            self.unblock_publishers_while(
+                self.first,
+                |forward| now.saturating_duration_since(forward.since) >= patience,
+                done,
+            );
         }
     }
 
     /// Stops publishers from waiting for the destination, for the forwards from position `from` on while `goes` holds.
     /// Their receipts go to `done`, or wait for storage if that is required.
-    fn let_go(&mut self, from: u64, goes: impl Fn(&Forward) -> bool, done: &mut Vec<Receipt>) {
-        let (waits_for_storage, from) = (self.charge.budget().waits_for_storage(), self.log.index_of(from));
-        let waiting =
-            self.log.backlog.loose_mut(from).filter(|it| it.receipt.is_some()).take_while(|it| goes(it));
+    fn unblock_publishers_while(
+        &mut self,
+        from: u64,
+        goes: impl Fn(&Forward) -> bool,
+        done: &mut Vec<Receipt>,
+    ) {
+        let (waits_for_storage, from) =
+            (self.charge.budget().publishers_wait_for_storage(), self.log.index_of(from));
+        let waiting = self
+            .log
+            .backlog
+            .in_memory_entries_mut(from)
+            .filter(|it| it.receipt.is_some())
+            .take_while(|it| goes(it));
         for (sequence, receipt) in waiting.filter_map(|it| Some((it.sequence, it.receipt.take()?))) {
             self.receipts -= 1;
             match waits_for_storage {
@@ -505,17 +520,17 @@ impl ForwardStream {
 
     /// Returns the count, bytes and age of the forwards that the destination has not acknowledged.
     pub fn backlog(&self, now: Instant) -> BacklogSize {
-        let (messages, bytes) = self.waiting();
+        let (messages, bytes) = self.unacked_count_and_bytes();
         BacklogSize { messages, bytes, oldest: self.log.age_from(self.first, now) }
     }
 
     /// Returns the count and the bytes of the forwards that the destination has not acknowledged.
     #[inline]
-    fn waiting(&self) -> (usize, usize) {
+    fn unacked_count_and_bytes(&self) -> (usize, usize) {
         (self.log.len().saturating_sub(self.accepted.0), self.log.bytes().saturating_sub(self.accepted.1))
     }
 
-    fn late_window(&self) -> u64 {
+    fn delayed_forwards_window(&self) -> u64 {
         DELAYED_FORWARDS_WINDOW
             * (1 + self.pace.delay.total().div_duration_f64(PATH_DELAY_PER_EXTRA_WINDOW) as u64)
     }

@@ -56,7 +56,9 @@ impl MissedPublishScan {
         let (topics, stream) = (topics.iter().map(|it| it.as_str().into()).collect(), self.streams.len());
         self.streams.push(ScanCriteria { position: *position, topics, wildcards });
         for ForwardStreamSnapshot { loose, runs } in forwards {
-            loose.into_iter().for_each(|(sequence, it)| self.consider(Forward::new(sequence, it), stream));
+            loose
+                .into_iter()
+                .for_each(|(sequence, it)| self.collect_if_matching(Forward::new(sequence, it), stream));
             for run in runs {
                 let numbers = run.publishes().map(|(.., numbers)| numbers);
                 let lowest = numbers.filter(|it| *it.end() >= position.from).map(|it| *it.start()).min();
@@ -74,17 +76,21 @@ impl MissedPublishScan {
                 return self.found.pop_first().map(|(_, entry)| entry);
             };
             let (forwards, lost) = blocks.load(run).await.entries(InstantWallConverter::read());
-            blocks.note_exit(
+            blocks.note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Node(self.asker.as_str()),
                 || lost,
             );
-            forwards.into_iter().for_each(|forward| self.consider(forward, stream));
+            forwards.into_iter().for_each(|forward| self.collect_if_matching(forward, stream));
             tokio::task::coop::consume_budget().await;
         }
     }
 
-    fn consider(&mut self, Forward { sequence, publication, message, .. }: Forward, stream: usize) {
+    fn collect_if_matching(
+        &mut self,
+        Forward { sequence, publication, message, .. }: Forward,
+        stream: usize,
+    ) {
         let (ScanCriteria { position, topics, wildcards }, number) =
             (&self.streams[stream], publication.number);
         let matches = |topic: Topic<'_>| {

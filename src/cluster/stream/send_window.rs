@@ -79,8 +79,8 @@ impl StreamSendWindow {
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
         debug_assert!(self.window >= CONGESTED_SEND_WINDOW_MIN, "the window is below its minimum");
-        if !self.is_tried && !self.is_far && self.delay.may_be_thin() {
-            self.window.min(LOW_BANDWIDTH_INITIAL_WINDOW * self.length())
+        if !self.is_tried && !self.is_far && self.delay.may_have_low_bandwidth() {
+            self.window.min(LOW_BANDWIDTH_INITIAL_WINDOW * self.round_trip_factor())
         } else {
             self.window
         }
@@ -88,7 +88,7 @@ impl StreamSendWindow {
 
     /// Returns the factor for the small windows of low-bandwidth paths. It grows with the round trip, because a longer
     /// path holds more bytes.
-    fn length(&self) -> usize {
+    fn round_trip_factor(&self) -> usize {
         1 + self.delay.round_trip.div_duration_f64(LOW_BANDWIDTH_TARGET_DELAY) as usize
     }
 
@@ -118,7 +118,7 @@ impl StreamSendWindow {
         self.is_tried |= limited;
         match took - quickest {
             _ if queue > LOW_BANDWIDTH_TARGET_DELAY.max(round_trip) => {
-                self.window = (self.window * 3 / 4).max(CONGESTED_SEND_WINDOW_MIN * self.length())
+                self.window = (self.window * 3 / 4).max(CONGESTED_SEND_WINDOW_MIN * self.round_trip_factor())
             }
             caused if caused < grows_below + LOW_BANDWIDTH_TARGET_DELAY && limited && is_thin => {
                 self.window = (self.window + self.window / 4).min(SEND_WINDOW_BYTES_MAX)

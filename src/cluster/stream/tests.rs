@@ -288,9 +288,9 @@ fn nobody_waits_longer_than_the_patience() {
     world.step(Step::Push);
     let second = Duration::from_secs(1);
     let mut done = Vec::new();
-    world.stream.confirm_receipts(world.now + second / 2, second, &mut done);
+    world.stream.confirm_overdue_receipts(world.now + second / 2, second, &mut done);
     assert!(done.is_empty());
-    world.stream.confirm_receipts(world.now + second, second, &mut done);
+    world.stream.confirm_overdue_receipts(world.now + second, second, &mut done);
     assert_eq!(done.len(), 1);
     assert_eq!(world.stream.backlog(world.now + second).messages, 1, "it is still in the buffer");
 }
@@ -414,7 +414,7 @@ fn what_nobody_waits_for_comes_late_and_little_at_a_time() {
     }
     assert!(!world.stream.is_late(), "publishers wait for it");
     let mut done = Vec::new();
-    world.stream.confirm_receipts(world.now, Duration::ZERO, &mut done);
+    world.stream.confirm_overdue_receipts(world.now, Duration::ZERO, &mut done);
     assert!(world.stream.is_late());
     world.step(Step::Push);
     for _ in 0..3 {

@@ -105,7 +105,7 @@ impl ClusterClock {
     }
 
     /// Returns the earliest credible time for anything that this incarnation has done, in microseconds since 1970.
-    pub fn earliest_us(&self) -> u64 {
+    pub fn earliest_credible_time_us(&self) -> u64 {
         if self.last_run_us == 0 { self.started_us } else { self.last_run_us }
     }
 
@@ -141,7 +141,7 @@ impl ClusterClock {
             known.members.get(from).map_or(0, |it| it.ballot.time).min(time + age.as_micros() as i64);
         known.members.insert(from.clone(), MemberClock { ballot, former_lead, at });
         known.members.retain(|_, it| at < it.at + CLOCK_READING_RETENTION);
-        self.lead_us.store(known.lead(), Relaxed);
+        self.lead_us.store(known.largest_lead_us(), Relaxed);
         time.unsigned_abs() <= SAME_TIME_TOLERANCE_US
     }
 
@@ -152,7 +152,7 @@ impl ClusterClock {
         let ClockState { wall_offset_ms, is_unsettled, is_confirmed } = known.own_state();
         let own =
             ClockBallot { time: 0, wall: (!is_unsettled).then_some(1000 * wall_offset_ms), is_confirmed };
-        let ballots = Vec::from_iter([own].into_iter().chain(known.recent()));
+        let ballots = Vec::from_iter([own].into_iter().chain(known.recent_ballots()));
         let by;
         (by, known.is_confirmed) =
             vote(&ballots, members, self.last_run_us as i64 - clock::cluster_us() as i64);
@@ -199,23 +199,23 @@ impl ClusterClock {
     }
 
     /// Returns whether a recent reading of any member agrees with this node's cluster time.
-    pub(super) fn has_witness(&self) -> bool {
-        self.known.lock().recent().any(|it| it.time.unsigned_abs() <= WALL_CLOCK_TOLERANCE_US)
+    pub(super) fn has_agreeing_member(&self) -> bool {
+        self.known.lock().recent_ballots().any(|it| it.time.unsigned_abs() <= WALL_CLOCK_TOLERANCE_US)
     }
 
     /// Returns when this node last received a clock reading from `member`.
-    pub(super) fn read_at(&self, member: &NodeName) -> Option<Instant> {
+    pub(super) fn last_reading_at(&self, member: &NodeName) -> Option<Instant> {
         self.known.lock().members.get(member).map(|it| it.at)
     }
 
     /// Returns by how many microseconds the member with the latest time is ahead of this node. The estimate is never
     /// too large, and falls short by less than a publisher needs to move from that member to this node.
-    pub fn lead_us(&self) -> u64 {
+    pub fn largest_member_lead_us(&self) -> u64 {
         self.lead_us.load(Relaxed)
     }
 
     /// Returns by how many milliseconds the wall clock is ahead, if it is wrong or was so lately.
-    pub fn wrong_wall_ms(&self) -> Option<i64> {
+    pub fn wall_clock_error_ms(&self) -> Option<i64> {
         let mut known = self.known.lock();
         known.own_state();
         known.wrong.map(|(offset, _)| offset / 1000)
@@ -240,11 +240,11 @@ impl KnownClocks {
         ClockState { wall_offset_ms: offset / 1000, is_unsettled, is_confirmed: self.is_confirmed }
     }
 
-    fn recent(&self) -> impl Iterator<Item = ClockBallot> {
+    fn recent_ballots(&self) -> impl Iterator<Item = ClockBallot> {
         self.members.values().filter(|it| clock::since(it.at) < CLOCK_VOTE_VALID_FOR).map(|it| it.ballot)
     }
 
-    fn lead(&self) -> u64 {
+    fn largest_lead_us(&self) -> u64 {
         // A member that is far ahead is ignored unless a majority has confirmed its time, because it will soon correct
         // it.
         let most = |it: &MemberClock| {

@@ -68,7 +68,7 @@ impl ClusterTransport {
             LinkError::SameName(holder)
                 if (dialled || self.life.name_contested.get().is_some()) && !self.is_ready() =>
             {
-                self.give_up_name(NameTaken { holder, address });
+                self.fail_startup_on_name_clash(NameTaken { holder, address });
             }
             error => match error.rejection() {
                 Some(reason) => {
@@ -81,7 +81,8 @@ impl ClusterTransport {
                         }
                         _ => {}
                     }
-                    let counts = !self.context.config.addressing.discovers || log.persists(address.ip(), now);
+                    let counts = !self.context.config.addressing.discovers
+                        || log.note_and_check_persistent(address.ip(), now);
                     if counts && log.is_news(address, dialled, reason, now) {
                         tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice_for_link_refusal(reason));
                     } else {
@@ -94,7 +95,7 @@ impl ClusterTransport {
     }
 
     /// Returns the number for a new link.
-    pub(crate) fn next_link(&self) -> u64 {
+    pub(crate) fn next_link_number(&self) -> u64 {
         self.link_count.fetch_add(1, Ordering::Relaxed)
     }
 }

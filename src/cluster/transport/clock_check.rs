@@ -41,15 +41,17 @@ impl ClusterTransport {
     ///
     /// `has_replica` says that this node's sessions have a replica. While another node of this site was running, they have
     /// then continued there, and have expired in the usual way.
-    pub async fn check_clock(&self, has_replica: bool) -> Downtime {
+    pub async fn determine_downtime(&self, has_replica: bool) -> Downtime {
         let (config, time, mut starts) = (&self.context.config, &self.context.clock, Vec::new());
         let last_ms = Some(config.last_run.time_ms).filter(|it| *it > 0).unwrap_or_else(clock::cluster_ms);
         let (has_members, gap) =
             (!config.known.is_empty(), clock::cluster_ms().checked_sub(last_ms).map(Duration::from_millis));
         if has_members && gap.is_none_or(|gap| gap > CLOCK_CHECK_AFTER_DOWNTIME) {
-            starts = self.ask_members(last_ms, gap.is_none_or(|gap| gap > CLOCK_VOTE_AFTER_DOWNTIME)).await;
+            starts = self
+                .sync_time_with_members(last_ms, gap.is_none_or(|gap| gap > CLOCK_VOTE_AFTER_DOWNTIME))
+                .await;
         }
-        let gap = Duration::from_millis(if time.has_witness() {
+        let gap = Duration::from_millis(if time.has_agreeing_member() {
             0
         } else {
             clock::cluster_ms().saturating_sub(last_ms)
@@ -79,10 +81,10 @@ impl ClusterTransport {
 
     /// Reads the clocks of members, preferring this site, and sets the cluster's time. Returns the start times of this
     /// site's members that have answered, in milliseconds since 1970.
-    async fn ask_members(&self, last_ms: u64, is_long: bool) -> Vec<u64> {
+    async fn sync_time_with_members(&self, last_ms: u64, is_long: bool) -> Vec<u64> {
         let (time, known, began) = (&self.context.clock, &self.context.config.known, clock::now());
         let mut members: Vec<_> = known.iter().map(|it| (self.context.is_far(&it.name), it)).collect();
-        members.thin_sort_by_key(|(is_far, member)| (*is_far, Reverse(member.last_seen_ms)));
+        members.small_code_sort_by_key(|(is_far, member)| (*is_far, Reverse(member.last_seen_ms)));
         let needs_witness = is_long && members.iter().any(|(is_far, _)| !is_far);
         let (count, patience) = if is_long {
             (CLOCK_VOTERS_MAX, STARTUP_CLOCK_CHECK_TIMEOUT)

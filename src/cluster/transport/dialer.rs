@@ -109,9 +109,9 @@ impl NodeDialer {
     /// Returns whether there is no other node to wait for: there are no seeds, or all of them are this node.
     pub fn is_alone(&self) -> bool {
         let targets = self.targets.lock();
-        targets
-            .iter()
-            .all(|(target, attempts)| matches!(target, NodeDialTarget::Member(_)) || attempts.is_itself())
+        targets.iter().all(|(target, attempts)| {
+            matches!(target, NodeDialTarget::Member(_)) || attempts.has_dialled_self()
+        })
     }
 
     /// Returns the reason why there is no link to a seed, as text.
@@ -164,7 +164,7 @@ impl NodeDialer {
     }
 
     /// Returns whether a member is being dialled.
-    pub(super) fn dials(&self, name: &NodeName) -> bool {
+    pub(super) fn is_dialling_member(&self, name: &NodeName) -> bool {
         self.targets.lock().contains_key(&NodeDialTarget::Member(name.clone()))
     }
 
@@ -205,9 +205,9 @@ impl NodeDialer {
 
 impl ClusterTransport {
     /// Returns whether a member of this site is out of reach.
-    pub(crate) fn lacks_member(&self, node: &Node) -> bool {
+    pub(crate) fn has_unreachable_site_member(&self, node: &Node) -> bool {
         let mut others = node.replicas().filter(|it| it.name != node.me().name && !node.is_far(it));
-        others.any(|it| self.context.peers.find(&it.name).is_none_or(|peer| !peer.is_reached()))
+        others.any(|it| self.context.peers.find(&it.name).is_none_or(|peer| !peer.was_just_reachable()))
     }
 
     /// Returns the seeds to dial, if any. `cut_off_for` is how long no other site has been reachable, and `lacking_for`
@@ -221,7 +221,7 @@ impl ClusterTransport {
             };
         }
         // Seeds are dialled sparingly: one may be in another site, and the new WAN link would replace the working one.
-        let (near, knows_sites) = (self.gossip_seeds(), !context.peers.far_nodes().is_empty());
+        let (near, knows_sites) = (self.gossip_seeds(), !context.peers.nodes_of_other_sites().is_empty());
         let is_due = !knows_sites
             || cut_off_for > if near.is_empty() { Duration::ZERO } else { ISOLATED_SITE_DIAL_SEEDS_AFTER };
         match (has_links, is_due) {
@@ -278,7 +278,7 @@ impl ClusterTransport {
     }
 
     /// Warns that a link would be better off with QUIC, which does not get through.
-    pub(crate) fn warn_of_quic(&self, peer: &NodeName, address: SocketAddr) {
+    pub(crate) fn warn_quic_blocked(&self, peer: &NodeName, address: SocketAddr) {
         if self.refusal_log.is_news(address, true, "quic", clock::now()) {
             tracing::warn!(
                 %peer, %address,

@@ -21,7 +21,7 @@ pub trait InvitationHandler: Send + Sync {
 
 impl ClusterTransport {
     /// Sets the handler for invitations, once.
-    pub fn honour_invitations_by(&self, handler: Weak<dyn InvitationHandler>) {
+    pub fn set_invitation_handler(&self, handler: Weak<dyn InvitationHandler>) {
         assert!(self.invitations.set(handler).is_ok(), "a node has one handler for invitations");
     }
 

@@ -86,11 +86,11 @@ impl ClusterTransport {
         *self.membership.write() = Some(membership);
         self.announced.lock().clear();
         keys.for_each(|(key, value)| self.announce(&key, value));
-        self.use_present_keys();
+        self.refresh_membership_keys();
         if self.life.speaks.load(Ordering::Acquire) {
             self.speak();
         } else if self.is_ready() {
-            self.listen();
+            self.announce_when_contacted();
         }
         Ok(observations)
     }
@@ -111,7 +111,7 @@ impl ClusterTransport {
     }
 
     /// Makes the startup fail, because another node has this node's name.
-    pub(super) fn give_up_name(&self, taken: NameTaken) {
+    pub(super) fn fail_startup_on_name_clash(&self, taken: NameTaken) {
         let _ = self.life.name_taken.set(taken);
         self.life.ready.send_replace(true);
         self.context.changes.note();
@@ -140,7 +140,7 @@ impl ClusterTransport {
         }
         let has_synced = self.has_synced(node, now);
         // Only a new node lacks the cluster's users until it has synced. A former member has them on disk.
-        self.context.host.set_lacks_access(
+        self.context.host.set_awaits_access_data(
             !has_synced && self.context.config.known.is_empty() && !self.context.config.was_last,
         );
         if has_synced {
@@ -200,7 +200,7 @@ impl ClusterTransport {
     }
 
     /// Announces the node when another node links to it or sends it gossip.
-    fn listen(&self) {
+    fn announce_when_contacted(&self) {
         if let Some(membership) = &*self.membership.read() {
             membership.listen();
         }
@@ -255,10 +255,10 @@ impl ClusterTransport {
             Some(taken) => Err(taken.clone()),
             None => {
                 match self.dialer.is_alone() && !self.context.has_links() {
-                    true => self.listen(),
+                    true => self.announce_when_contacted(),
                     false => self.speak(),
                 }
-                self.warn_of_seeds();
+                self.warn_if_no_seed_found();
                 Ok(())
             }
         }
@@ -276,7 +276,7 @@ impl ClusterTransport {
     }
 
     /// Returns whether the node was told to join a cluster, and has never met a member of it.
-    pub fn is_stranded(&self) -> bool {
+    pub fn has_never_reached_cluster(&self) -> bool {
         let knows_none = || {
             self.link_count.load(Ordering::Relaxed) == 0
                 && self.context.peers.all().is_empty()
@@ -292,8 +292,8 @@ impl ClusterTransport {
     }
 
     /// Warns if the node has found none of its seeds. It would otherwise seem to be fine.
-    fn warn_of_seeds(&self) {
-        if self.context.has_links() || !self.context.peers.far_nodes().is_empty() {
+    fn warn_if_no_seed_found(&self) {
+        if self.context.has_links() || !self.context.peers.nodes_of_other_sites().is_empty() {
             return;
         }
         for seed in &self.context.config.seeds {

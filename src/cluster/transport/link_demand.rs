@@ -32,7 +32,7 @@ struct PeerForwardActivity {
 impl DirectLinkDemand {
     /// Notes the total number of publishes forwarded to each node, and marks the most recently used nodes as needing a
     /// link.
-    fn note(&self, forwards: impl Iterator<Item = (NodeName, u64)>, now: Instant) {
+    fn note_forward_totals(&self, forwards: impl Iterator<Item = (NodeName, u64)>, now: Instant) {
         let mut uses = self.uses.lock();
         let mut before = std::mem::take(&mut *uses);
         for (name, forwards) in forwards {
@@ -71,12 +71,13 @@ impl ClusterTransport {
         // The links to this node's assigned neighbours are always kept, so their traffic need not be counted.
         let mut others = self.context.peers.all();
         others.retain(|peer| !node.wants_link(peer.name()));
-        self.demand.note(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
+        self.demand
+            .note_forward_totals(others.iter().map(|peer| (peer.name().clone(), peer.forwards())), now);
         for peer in others {
             let Some(link) = peer.link() else { continue };
             let in_use = self.demand.is_for(peer.name());
             node.use_link(&link.incarnation_id, in_use);
-            if !in_use && peer.is_drained() && node.is_spare(&link.incarnation_id, now) {
+            if !in_use && peer.is_all_sent_and_acked() && node.is_spare(&link.incarnation_id, now) {
                 tracing::debug!(peer = %link.incarnation_id, "link closed because it is not needed");
                 link.closed.notify_one();
             }
@@ -96,7 +97,7 @@ mod tests {
     fn a_node_is_in_demand_for_a_while_after_a_forward() {
         let (demand, start) = (DirectLinkDemand::default(), Instant::now());
         let note = |forwards, secs| {
-            demand.note([(name(1), forwards)].into_iter(), start + Duration::from_secs(secs));
+            demand.note_forward_totals([(name(1), forwards)].into_iter(), start + Duration::from_secs(secs));
             demand.is_for(&name(1))
         };
         assert!(!note(5, 0), "of those before nothing is known");
@@ -104,7 +105,7 @@ mod tests {
         assert!(note(6, 60));
         assert!(!note(6, 61));
         assert!(note(7, 62));
-        demand.note(std::iter::empty(), start + Duration::from_secs(62));
+        demand.note_forward_totals(std::iter::empty(), start + Duration::from_secs(62));
         assert!(!demand.is_for(&name(1)), "it is gone");
     }
 
@@ -114,10 +115,10 @@ mod tests {
         let count = |moved: usize| {
             (0..ON_DEMAND_LINKS_MAX + 2).map(move |number| (name(number), u64::from(number < moved)))
         };
-        demand.note(count(0), start);
-        demand.note(count(2), start + Duration::from_secs(1));
+        demand.note_forward_totals(count(0), start);
+        demand.note_forward_totals(count(2), start + Duration::from_secs(1));
         assert!(demand.is_for(&name(0)) && demand.is_for(&name(1)));
-        demand.note(count(ON_DEMAND_LINKS_MAX + 2), start + Duration::from_secs(2));
+        demand.note_forward_totals(count(ON_DEMAND_LINKS_MAX + 2), start + Duration::from_secs(2));
         assert!(!demand.is_for(&name(0)) && !demand.is_for(&name(1)));
         assert!((2..ON_DEMAND_LINKS_MAX + 2).all(|number| demand.is_for(&name(number))));
     }

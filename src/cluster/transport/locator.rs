@@ -60,11 +60,11 @@ impl NodeAddressTracker {
     }
 
     /// Handles the addresses that the machine has. Returns whether those of the node have changed.
-    pub(crate) fn handle_machine(&self, machine: &[IpAddr], now: Instant) -> bool {
+    pub(crate) fn handle_local_addresses(&self, machine: &[IpAddr], now: Instant) -> bool {
         let (addressing, mut book) = (&self.context.config.addressing, self.book());
         let own = if addressing.announces { listening_at(addressing.bound, machine) } else { Vec::new() };
         let has_changed = own != book.own();
-        book.handle_own(own, now);
+        book.handle_own_addresses(own, now);
         has_changed
     }
 
@@ -120,7 +120,7 @@ impl NodeAddressTracker {
     /// Returns the address of a member to save for the next start. An `advertised` host name is kept while it resolves
     /// to where the member was seen. An address that has `worked` is replaced only by another working one, or by one
     /// that the operator has configured.
-    pub(super) fn to_remember(
+    pub(super) fn to_saved_address(
         &self,
         member: &IncarnationId,
         advertised: String,
@@ -129,7 +129,7 @@ impl NodeAddressTracker {
         let resolved =
             self.context.members.address_of(member).filter(|_| advertised.parse::<SocketAddr>().is_err());
         let book = self.book();
-        let worked = worked.filter(|_| resolved.is_none() && book.announces(&member.name));
+        let worked = worked.filter(|_| resolved.is_none() && book.announces_machine_addresses(&member.name));
         let seen = book.last_seen_at(&member.name).or(worked).filter(|seen| Some(*seen) != resolved);
         seen.map_or(advertised, |seen| seen.to_string())
     }

@@ -58,10 +58,10 @@ impl ClusterTransport {
 
     /// Returns whether a member is unreachable, and this node has to try its known addresses. A member of another site
     /// is left to that site while the site is reachable.
-    pub(crate) fn seeks(&self, name: &NodeName) -> bool {
+    pub(crate) fn should_search_for_member(&self, name: &NodeName) -> bool {
         let context = &self.context;
         match context.peers.site_of(name) {
-            None => context.peers.find(name).is_none_or(|peer| !peer.is_reached()),
+            None => context.peers.find(name).is_none_or(|peer| !peer.was_just_reachable()),
             Some(site) => {
                 context.sites.wan_links().iter().all(|wan_link| wan_link.site != site)
                     && context.sites.statuses().iter().all(|it| it.name != site || it.wan_link.is_none())
@@ -70,10 +70,10 @@ impl ClusterTransport {
     }
 
     /// Returns all addresses of the members that this node has to look for.
-    pub(crate) fn sought_addresses(&self) -> Vec<(NodeName, String)> {
+    pub(crate) fn missing_member_addresses(&self) -> Vec<(NodeName, String)> {
         let names = Vec::from_iter(self.known_peers.lock().addresses().map(|(name, _)| name.clone()));
         let mut sought = Vec::new();
-        for name in names.iter().filter(|name| self.seeks(name)) {
+        for name in names.iter().filter(|name| self.should_search_for_member(name)) {
             sought
                 .extend(self.known_peers.lock().addresses_of(name).into_iter().map(|it| (name.clone(), it)));
         }
@@ -88,13 +88,17 @@ impl ClusterTransport {
     /// Returns the live members of this site to which this node has never had a link, because both are behind NAT.
     pub fn unlinked_by_nat(&self, now: Instant) -> Vec<NodeName> {
         let is_tried = |name: &NodeName| {
-            self.locator.book().outer.told_at(name).is_some_and(|at| now > at + NAT_TRAVERSAL_TIMEOUT)
+            self.locator
+                .book()
+                .outer
+                .new_address_gossiped_at(name)
+                .is_some_and(|at| now > at + NAT_TRAVERSAL_TIMEOUT)
         };
         let mut names = Vec::from_iter(self.context.reachable().into_iter().map(|it| it.name));
         names.retain(|name| {
             is_tried(self.context.name_of_node())
                 && is_tried(name)
-                && self.dialer.dials(name)
+                && self.dialer.is_dialling_member(name)
                 && !self.hints_of(name).was_linked
         });
         names

@@ -127,13 +127,13 @@ impl ClusterTransport {
     }
 
     /// Waits until a member is new among the [known peers](ClusterTransport::known_peers), or has another address, or
-    /// until [`ClusterTransport::note_identity_changed`].
-    pub async fn identity_changed(&self) {
+    /// until [`ClusterTransport::note_identity_file_outdated`].
+    pub async fn wait_identity_file_outdated(&self) {
         self.identity_changed.notified().await;
     }
 
     /// Notes that the file `identity` has to be written soon.
-    pub(super) fn note_identity_changed(&self) {
+    pub(super) fn note_identity_file_outdated(&self) {
         self.identity_changed.notify_one();
     }
 
@@ -150,24 +150,25 @@ impl ClusterTransport {
     /// Returns the addresses to try when no live node is known: those that the operator has given, and those of the
     /// members of this site that this node has met.
     fn seeds(&self) -> Vec<String> {
-        self.seeds_after(&self.context.config.seeds)
+        self.seeds_with_known_peers(&self.context.config.seeds)
     }
 
     /// Like [`ClusterTransport::seeds`], for membership gossip. With several sites, the configured seeds are left out,
     /// because they may be in another site.
     fn gossip_seeds(&self) -> Vec<String> {
-        let mut seeds = if self.context.has_sites() { self.seeds_after(&[]) } else { self.seeds() };
+        let mut seeds =
+            if self.context.has_sites() { self.seeds_with_known_peers(&[]) } else { self.seeds() };
         seeds.retain(|seed| seed != MDNS_SEED);
         seeds
     }
 
-    fn seeds_after(&self, given: &[String]) -> Vec<String> {
+    fn seeds_with_known_peers(&self, given: &[String]) -> Vec<String> {
         let known = self.known_peers.lock();
         seeds(&self.context, given, known.addresses())
     }
 
     /// Returns whether this node may have other nodes in its site.
-    pub(super) fn expects_own_site(&self) -> bool {
+    pub(super) fn may_have_site_peers(&self) -> bool {
         !self.seeds().is_empty()
     }
 
@@ -193,7 +194,7 @@ impl ClusterTransport {
 
     /// Remembers members that are down or unreachable and that this node has never met, so that its next incarnation
     /// waits for them too.
-    pub(super) fn note_absent(&self, absent: &[&IncarnationId], now: Instant) {
+    pub(super) fn remember_absent_members(&self, absent: &[&IncarnationId], now: Instant) {
         let addresses = self.context.members.look_up(absent.iter().copied());
         let mut known_peers = self.known_peers.lock();
         for (incarnation_id, (addresses, _)) in
@@ -212,16 +213,19 @@ impl ClusterTransport {
     }
 
     /// Renews the time at which a down or unreachable member was last met, so that the member is not forgotten yet.
-    pub(super) fn note_awaited(&self, name: &NodeName, now: Instant) {
+    pub(super) fn postpone_forgetting(&self, name: &NodeName, now: Instant) {
         self.known_peers.lock().renew(name, now, clock::cluster_ms());
     }
 
     /// Updates the remembered addresses and last-seen times of the present members, and expires old entries.
-    pub(super) fn note_present(&self, now: Instant) {
+    pub(super) fn refresh_present_members(&self, now: Instant) {
         let present = self.context.members.present(|incarnation_id| self.context.has_way_to(incarnation_id));
         let present = Vec::from_iter(present.into_iter().map(|(it, advertised, is_diskless)| {
-            let address =
-                self.locator.to_remember(&it, advertised, self.hints_of(&it.name).worked.first().copied());
+            let address = self.locator.to_saved_address(
+                &it,
+                advertised,
+                self.hints_of(&it.name).worked.first().copied(),
+            );
             let further = self.locator.book().candidates(&it.name, None);
             (it.name, address, further, is_diskless)
         }));
@@ -251,11 +255,11 @@ impl ClusterTransport {
     }
 
     /// Wakes only the task that recomputes paths and dials nodes, after a change that concerns no other subsystem yet.
-    pub(super) fn review_topology(&self) {
+    pub(super) fn wake_topology_task(&self) {
         self.topology_due.notify_one();
     }
 
-    /// Waits for [`ClusterTransport::review_topology`].
+    /// Waits for [`ClusterTransport::wake_topology_task`].
     pub(super) async fn topology_due(&self) {
         self.topology_due.notified().await;
     }
@@ -266,7 +270,7 @@ impl ClusterTransport {
     }
 
     /// Calls `read` with the counters of the membership. Returns `None` if it does not run.
-    pub fn with_membership<R>(&self, read: impl FnOnce(&GossipCounters) -> R) -> Option<R> {
+    pub fn with_gossip_counters<R>(&self, read: impl FnOnce(&GossipCounters) -> R) -> Option<R> {
         self.membership.read().as_ref().map(|membership| read(membership.counters()))
     }
 

@@ -77,7 +77,7 @@ impl ClusterTransport {
 
     /// Sends the heartbeats that nodes of release 0.1.2 need mainly to `neighbours`, because this node's datagrams do
     /// not reach all members.
-    pub(crate) fn gossip_with(&self, neighbours: &[&IncarnationId]) {
+    pub(crate) fn set_legacy_heartbeat_peers(&self, neighbours: &[&IncarnationId]) {
         let addresses = neighbours.iter().filter_map(|it| self.context.members.address_of(it)).collect();
         self.membership.read().as_ref().inspect(|membership| membership.set_neighbours(addresses));
     }

@@ -81,7 +81,7 @@ impl RefusalLog {
     }
 
     /// Notes a refusal. Returns whether those of this host have gone on for longer than a change of addresses explains.
-    pub(super) fn persists(&self, host: IpAddr, now: Instant) -> bool {
+    pub(super) fn note_and_check_persistent(&self, host: IpAddr, now: Instant) -> bool {
         let mut refused = self.since.lock();
         let since = refused.get(&host, now).copied().unwrap_or(now);
         refused.insert(host, since, now + REFUSAL_TEMPORARY_FOR, now);

@@ -61,7 +61,7 @@ impl ClusterTransport {
         }
         *present = LinkSecrets::new(&present.credentials.cluster, keys, tls);
         drop(present);
-        self.use_present_keys();
+        self.refresh_membership_keys();
         self.context.changes.note();
         self.context.connections().for_each(|link| self.end_if_revoked(&link));
         Ok(())
@@ -94,7 +94,7 @@ impl ClusterTransport {
 
     /// Makes the membership protocol use the current keys. If it was started during a replacement, it may have begun
     /// with the old ones.
-    pub(crate) fn use_present_keys(&self) {
+    pub(crate) fn refresh_membership_keys(&self) {
         let membership = self.membership.read();
         if let (Some(membership), Some(keys)) = (&*membership, &self.secrets.read().keys) {
             membership.replace_keys(keys);

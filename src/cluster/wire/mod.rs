@@ -40,5 +40,5 @@ pub fn origin_id_of(incarnation_id: &IncarnationId) -> u64 {
 
 /// Returns the hash of a node's name, which identifies the node in the [`GroupMemberSelector`] of a group's member.
 pub fn node_name_hash(name: &str) -> u64 {
-    GroupMemberSelector::key_of(name)
+    GroupMemberSelector::affinity_key_of(name)
 }

@@ -96,7 +96,7 @@ impl SharedDeliveryReportOutbox {
     }
 
     /// Returns whether reports were sent that are not confirmed.
-    pub fn is_waiting(&self) -> bool {
+    pub fn awaits_confirmation(&self) -> bool {
         self.sent > 0
     }
 

@@ -54,7 +54,7 @@ pub enum DiskDurabilityLevel {
 pub struct SaveProgress {
     /// The last batch that was written to the kernel. While the disk fails, all batches count as written.
     pub written: u64,
-    /// The last batch that is durable enough to be acknowledged to clients, unless [`SaveTracker::fails_clients`].
+    /// The last batch that is durable enough to be acknowledged to clients, unless [`SaveTracker::has_no_working_storage`].
     pub safe: u64,
     /// The last batch that is synced to the disk, and is on the keeper if clients wait for that.
     pub stored: u64,
@@ -73,7 +73,7 @@ impl SaveTracker {
     }
 
     /// Returns the number of the last batch.
-    pub fn collected(&self) -> u64 {
+    pub fn last_batch_number(&self) -> u64 {
         self.collected
     }
 
@@ -146,7 +146,7 @@ impl SaveTracker {
     }
 
     /// Returns whether the disk fails and no keeper stands in for it. Clients must not be told that a batch is safe.
-    pub fn fails_clients(&self) -> bool {
+    pub fn has_no_working_storage(&self) -> bool {
         self.disk.as_ref().is_some_and(|disk| !disk.works())
             && (self.promise == DiskDurabilityLevel::Synced || self.awaited_replica().is_none())
     }

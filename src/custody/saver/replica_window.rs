@@ -223,14 +223,14 @@ impl ReplicaSendWindow {
 
     /// Returns whether the next batch may carry more existing state to fill the replica. One portion is in flight at a
     /// time.
-    pub fn may_fill(&self) -> bool {
+    pub fn may_send_more_initial_state(&self) -> bool {
         self.state != ReplicaSyncState::Silent && self.replicated() >= self.last_fill
     }
 
     /// Returns whether the replica needs a batch to get on, even if nothing has changed.
     pub fn wants_batch(&self) -> bool {
         matches!(self.state, ReplicaSyncState::Completing(first) if self.last_batch < first)
-            || self.may_fill() && (!self.is_filled || self.is_passing)
+            || self.may_send_more_initial_state() && (!self.is_filled || self.is_passing)
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -244,7 +244,7 @@ impl ReplicaSendWindow {
     pub(super) fn handle_batch(&mut self, batch: u64, for_keeper: BatchChangesForKeeper, now: Instant) {
         let BatchChangesForKeeper { mut bytes, is_filled, is_passing } = for_keeper;
         assert!(is_filled || !self.is_filled, "a complete copy lacks older state");
-        if self.may_fill() && (!self.is_filled || is_passing) {
+        if self.may_send_more_initial_state() && (!self.is_filled || is_passing) {
             self.last_fill = batch;
         }
         (self.last_batch, self.is_filled, self.is_passing) = (batch, is_filled, is_passing);
@@ -256,7 +256,7 @@ impl ReplicaSendWindow {
             None if is_needed => self.unsent = Some((batch, bytes)),
             None => {}
         }
-        self.make_part(now);
+        self.group_unsent_batches(now);
     }
 
     /// Handles the keeper's acknowledgement of the first `pieces` frames. `may_await` says whether clients'
@@ -287,7 +287,7 @@ impl ReplicaSendWindow {
             _ if is_filled && !lacks_blocks => ReplicaSyncState::Trailing,
             _ => ReplicaSyncState::Filling,
         };
-        self.make_part(now);
+        self.group_unsent_batches(now);
     }
 
     /// Notes that the keeper cannot be reached.
@@ -348,7 +348,7 @@ impl ReplicaSendWindow {
         Some(ReplicaPiece { number, bytes, is_last: number + 1 == part.pieces.end })
     }
 
-    fn make_part(&mut self, now: Instant) {
+    fn group_unsent_batches(&mut self, now: Instant) {
         let has_room = self.has_room();
         if let Some((first_batch, bytes)) = self.unsent.take_if(|_| has_room) {
             if self.parts.is_empty() {

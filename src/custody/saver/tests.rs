@@ -42,7 +42,7 @@ impl Stand {
     fn batch(&mut self, bytes: usize) {
         let for_keeper = BatchChangesForKeeper { bytes: vec![7; bytes], is_filled: true, is_passing: false };
         let (number, for_keeper) =
-            (self.saver.collected() + 1, self.saver.replica.is_some().then_some(for_keeper));
+            (self.saver.last_batch_number() + 1, self.saver.replica.is_some().then_some(for_keeper));
         self.saver.handle_batch(number, bytes > 0, for_keeper, self.now);
     }
 
@@ -164,12 +164,15 @@ fn a_failing_disk_fails_clients_unless_the_keeper_stands_in() {
     stand.batch(1);
     stand.run(DiskJob::Write, false);
     stand.ack(3);
-    assert_eq!((stand.saver.fails_clients(), stand.progress(), stand.job()), (false, [3, 3, 2], None));
+    assert_eq!(
+        (stand.saver.has_no_working_storage(), stand.progress(), stand.job()),
+        (false, [3, 3, 2], None)
+    );
     stand.replica().handle_silence();
-    assert!(stand.saver.fails_clients());
+    assert!(stand.saver.has_no_working_storage());
     stand.wait(1000, OPEN);
     stand.run(DiskJob::WriteAndSync, true);
-    assert_eq!((stand.saver.fails_clients(), stand.progress()), (false, [3, 3, 3]));
+    assert_eq!((stand.saver.has_no_working_storage(), stand.progress()), (false, [3, 3, 3]));
 }
 
 #[test]
@@ -192,7 +195,7 @@ proptest! {
         let (mut changed, mut written, mut synced) = (Vec::new(), 0, 0);
         let mut jobs: Vec<(DiskJob, u64)> = Vec::new();
         for (step, succeeds) in steps.into_iter().chain([(6, true), (2, true), (4, true), (5, true)].repeat(4)) {
-            let last = stand.saver.collected();
+            let last = stand.saver.last_batch_number();
             match step {
                 0 | 1 => {
                     stand.batch(step.into());
@@ -211,15 +214,15 @@ proptest! {
                 }
             }
             while let Some(job) = stand.job() {
-                jobs.push((job, if job == DiskJob::Sync { written } else { stand.saver.collected() }));
+                jobs.push((job, if job == DiskJob::Sync { written } else { stand.saver.last_batch_number() }));
             }
             let before = stand.saver.progress.safe;
             let [_, safe, stored] = stand.progress();
             prop_assert!(changed.iter().all(|batch| *batch > stored || *batch <= synced));
             let mut told = changed.iter().filter(|batch| (before + 1..=safe).contains(*batch));
-            prop_assert!(stand.saver.fails_clients() || told.all(|batch| *batch <= written));
+            prop_assert!(stand.saver.has_no_working_storage() || told.all(|batch| *batch <= written));
         }
-        prop_assert_eq!(stand.progress(), [stand.saver.collected(); 3]);
+        prop_assert_eq!(stand.progress(), [stand.saver.last_batch_number(); 3]);
     }
 }
 

@@ -264,9 +264,11 @@ impl World {
         if reaches_any {
             life.handle_peer(self.now);
         }
-        let steps =
-            [life.handle_work(Vec::new(), self.now), life.handle_announcements(false, true, self.now)]
-                .concat();
+        let steps = [
+            life.handle_replication_work_left(Vec::new(), self.now),
+            life.handle_announcements(false, true, self.now),
+        ]
+        .concat();
         self.live(at, steps);
         if self.nodes[at].life.phase() == NodePhase::Serving {
             self.numbers += 1;
@@ -301,7 +303,7 @@ impl World {
 
     fn ask(&mut self, at: usize) {
         let (now, node) = (self.now, &mut self.nodes[at]);
-        if node.rounds.poll_pause(now).is_some() || !node.life.poll_round() {
+        if node.rounds.poll_pause(now).is_some() || !node.life.poll_recovery_round() {
             return;
         }
         let (mut given, mut absent) = (BTreeMap::new(), self.members());
@@ -364,8 +366,10 @@ impl World {
     fn account(&mut self, at: usize, found: &RecoveredIncarnations) {
         let Node { me, found: disk, .. } = &self.nodes[at];
         for start in self.earlier_starts(me) {
-            let (is_on_disk, is_announced) =
-                (disk.batch_of(&start).is_some(), found.lacks(&start) || found.skips(&start, disk));
+            let (is_on_disk, is_announced) = (
+                disk.last_batch_of(&start).is_some(),
+                found.lacks(&start) || found.has_skipped_incarnation(&start, disk),
+            );
             assert!(!(is_on_disk && is_announced), "{start} is found and announced");
             self.accounted
                 .extend((is_on_disk || is_announced || self.taken.contains(&start)).then_some(start));
@@ -386,7 +390,7 @@ impl World {
             let node = &mut self.nodes[other];
             let replicas = node.replicas().into_iter().filter(|replica| replica.head.of.name == name);
             let awaited = replicas.filter(|replica| {
-                node.keeper.handle_given_up(replica, &me, node.life.phase() == NodePhase::Stopping)
+                node.keeper.handle_takeover_request(replica, &me, node.life.phase() == NodePhase::Stopping)
             });
             let is_busy = awaited.count() > 0;
             (node.me.clone(), TakeoverAnswer { is_busy, needs: BTreeSet::new() })
@@ -415,7 +419,9 @@ impl World {
             self.carry_out(at, replica, KeeperStep::AskDisk(start.clone()));
             answer.holdings.is_busy |= replica.is_untaken() || replica.has_news();
         }
-        self.earlier_starts(&start).iter().for_each(|start| answer.add_start(self.routed[start].clone()));
+        self.earlier_starts(&start)
+            .iter()
+            .for_each(|start| answer.add_incarnation_keepers(self.routed[start].clone()));
         answer
     }
 
@@ -456,7 +462,7 @@ impl World {
                 }
             }
             KeeperStep::Compare(with) => {
-                node.keeper.handle_compared(kept.id, &with, replica.outdates(with.last.as_ref()))
+                node.keeper.handle_disk_compared(kept.id, &with, replica.outdates(with.last.as_ref()))
             }
             KeeperStep::TakeOver => {
                 (replica.kept.head.stage, replica.kept.head.has_to_report) =

@@ -67,7 +67,7 @@ impl DatagramSocket {
     }
 
     /// Returns how many datagrams of one size may be sent as one, and how many may arrive as one.
-    pub fn segments(&self) -> (usize, usize) {
+    pub fn max_gso_and_gro_segments(&self) -> (usize, usize) {
         match &self.port {
             DatagramBackend::System(_, state) => (state.max_gso_segments(), state.gro_segments()),
             DatagramBackend::Simulated(_) => (1, 1),

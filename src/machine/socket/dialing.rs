@@ -59,7 +59,7 @@ pub fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
         (*count, address)
     };
     let mut ranked: Vec<(usize, SocketAddr)> = addresses.into_iter().map(rank).collect();
-    ranked.thin_sort_by_key(|(rank, _)| *rank);
+    ranked.small_code_sort_by_key(|(rank, _)| *rank);
     ranked.into_iter().map(|(_, address)| address).collect()
 }
 

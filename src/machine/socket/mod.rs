@@ -136,7 +136,7 @@ pub fn own_addresses() -> io::Result<Vec<IpAddr>> {
     interfaces.retain(|it| !(it.is_loopback() || it.ip().is_ipv6() && it.is_link_local()));
     let is_inner = |name: &str| VIRTUAL_INTERFACE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
     let temporary = interfaces::temporary_addresses();
-    interfaces.thin_sort_by_key(|it| {
+    interfaces.small_code_sort_by_key(|it| {
         (
             temporary.contains(&it.ip()),
             is_inner(&it.name),

@@ -94,7 +94,7 @@ impl SocketStream {
 
     /// Repeats lost packets at even intervals at first, as long as few are in flight. TCP normally doubles the time
     /// before each repetition. Without support of the system, the connection works as usual.
-    pub fn repeat_evenly(&self) {
+    pub fn use_linear_retransmit_timeouts(&self) {
         #[cfg(target_os = "linux")]
         if let SocketWriter::System(writer) = &self.writer
             && let Err(error) = SockRef::from(writer.as_ref()).set_tcp_thin_linear_timeouts(true)

@@ -34,14 +34,14 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Returns whether the close must wait until another task has written. After half a packet, no DISCONNECT with a
     /// server reference can be sent.
-    pub(super) fn puts_off_close(&mut self, why: BrokerCloseReason) -> bool {
+    pub(super) fn defer_close_while_writing(&mut self, why: BrokerCloseReason) -> bool {
         let (ConnectionPhase::Open(open), BrokerCloseReason::Leaving | BrokerCloseReason::ShuttingDown) =
             (&mut self.phase, why)
         else {
             return false;
         };
-        let puts_off =
-            open.close_put_off < CLOSE_DEFERRALS_MAX && !open.client.client.lock().reserve_for_connection();
+        let puts_off = open.close_put_off < CLOSE_DEFERRALS_MAX
+            && !open.client.client.lock().reserve_writes_for_connection();
         open.close_put_off += u8::from(puts_off);
         puts_off
     }
@@ -85,7 +85,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 let reason = stop.reason();
                 let mut state = client.lock();
                 let superseded = state.epoch != *epoch;
-                let interrupted = (state.is_interrupted() || state.is_connack_gated()) && !superseded;
+                let interrupted = (state.is_mid_packet_write() || state.is_connack_gated()) && !superseded;
                 let negotiated = state.session.negotiated().filter(|_| !superseded);
                 let max_packet_size = negotiated.map_or(u32::MAX, |negotiated| negotiated.max_packet_size);
                 if !superseded && !interrupted {
@@ -95,7 +95,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                     }
                     // From here on, no other task writes to the socket. It stays the client's connection until the
                     // broker has handled its end.
-                    state.reserve_for_connection();
+                    state.reserve_writes_for_connection();
                 }
                 drop(state);
                 if let (Some(reason), false) = (reason, interrupted) {
@@ -179,7 +179,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     pub(super) fn poll_closing(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        self.signal.release_followers(usize::MAX);
+        self.signal.release_input_waiters(usize::MAX);
         if self.timer.as_mut().poll(cx).is_ready() {
             return Poll::Ready(());
         }

@@ -86,7 +86,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             Ok(ConnectProgress::Open(connected)) => self.open(version, connected, batch),
             Ok(ConnectProgress::Pending(pending)) => {
                 // The search for the session plans with the present round trip, even if that shrinks meanwhile.
-                let due = batch.now + self.broker.route_barrier.connect_patience();
+                let due = batch.now + self.broker.route_barrier.connect_session_move_timeout();
                 let due = self.timer.deadline().max(due.into());
                 self.timer.as_mut().reset(due);
                 self.phase = ConnectionPhase::Pending(pending);
@@ -130,17 +130,17 @@ impl<T: ClientTransport> ConnectionTask<T> {
     /// Notices that a client has closed its connection while its CONNECT waits for an answer: then no client is left
     /// for the session. Bytes after CONNECT are kept until the answer. If they contain a complete packet, the client is
     /// served even if it has closed since, because it need not wait for CONNACK [MQTT-3.1.4-5].
-    pub(super) fn poll_given_up(
+    pub(super) fn poll_closed_before_connack(
         &mut self,
         cx: &mut Context<'_>,
         batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), ReadStopReason> {
         let is_waiting = matches!(&self.phase, ConnectionPhase::Pending(pending) if !pending.awaits_auth());
-        if is_waiting { self.read_ahead(cx, batch) } else { Ok(()) }
+        if is_waiting { self.read_ahead_for_eof(cx, batch) } else { Ok(()) }
     }
 
     /// Reads a few bytes without handling them, to see whether the end of the connection follows.
-    pub(super) fn read_ahead(
+    pub(super) fn read_ahead_for_eof(
         &mut self,
         cx: &mut Context<'_>,
         batch: &mut FlushAndMetricsBatch,
@@ -185,7 +185,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         }
         // The edge sees from the first byte of CONNACK whether this has worked.
         if connected.is_compressed {
-            let _ = self.transport.compress(&[]);
+            let _ = self.transport.enable_compression(&[]);
         }
         let silence_max = connected.silence_max;
         self.timer.as_mut().reset((clock::now() + silence_max.unwrap_or(NEVER)).into());

@@ -116,7 +116,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         ConnectionTask {
             broker,
             transport: CompressibleStream::new(transport),
-            signal: Arc::new(ConnectionSignal::of_task()),
+            signal: Arc::new(ConnectionSignal::for_reading_task()),
             phase: ConnectionPhase::Connecting,
             partial: BytesMut::new(),
             held_back: false,
@@ -136,13 +136,13 @@ impl<T: ClientTransport> ConnectionTask<T> {
     /// Does everything that can be done now. Ready when the connection is over.
     fn drive(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) -> Poll<()> {
         // The messages that these waited for have been received by now.
-        let followers = self.signal.followers();
+        let followers = self.signal.input_waiter_count();
         if let (ConnectionPhase::Open(open), true) = (&mut self.phase, followers > 0) {
             // The connection is about to end, and its messages must not be late for the next one.
             open.pace = None;
         }
         if let Some(why) = self.due_close() {
-            if self.puts_off_close(why) {
+            if self.defer_close_while_writing(why) {
                 batch.flush();
                 self.timer.as_mut().reset((clock::now() + DEFERRED_CLOSE_RETRY_DELAY).into());
                 if self.timer.as_mut().poll(cx).is_ready() {
@@ -159,7 +159,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         if self.broker.route_barrier.is_waking()
             && self.broker.route_barrier.wait_until_caught_up(&self.signal)
         {
-            return self.poll_waking(cx, batch);
+            return self.poll_node_stall_recovery(cx, batch);
         }
         if let Err(stop) = self.poll_connect(cx, batch) {
             self.end(stop, batch);
@@ -170,15 +170,15 @@ impl<T: ClientTransport> ConnectionTask<T> {
             return Poll::Pending;
         }
         if matches!(self.phase, ConnectionPhase::Open(_)) {
-            batch.set_source(OutputSourceConnection::of(&self.signal));
+            batch.allow_postponing_from(OutputSourceConnection::of(&self.signal));
         }
-        self.poll_drain(cx, batch);
-        if let Err(stop) = self.poll_given_up(cx, batch) {
+        self.poll_flush_pending_output(cx, batch);
+        if let Err(stop) = self.poll_closed_before_connack(cx, batch) {
             self.end(stop, batch);
             return self.poll_closing(cx);
         }
         if let ConnectionPhase::Open(open) = &mut self.phase
-            && open.client.continue_long_request(&self.broker, batch)
+            && open.client.continue_subscription_request(&self.broker, batch)
         {
             self.last_read = batch.now; // A client that is not read from is not silent.
             wake_after_others(cx);
@@ -199,7 +199,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                     if followers > 0 && self.transport.has_unread() {
                         cx.waker().wake_by_ref();
                     } else {
-                        self.signal.release_followers(followers);
+                        self.signal.release_input_waiters(followers);
                     }
                     return self.poll_timer(cx, batch);
                 }
@@ -212,7 +212,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                     if !self.partial.is_empty() && self.progress.handle_bytes(self.partial.len(), batch.now) {
                         self.last_read = batch.now;
                     }
-                    self.remember();
+                    self.schedule_match_cache_release();
                 }
                 Poll::Ready(Err(end)) => {
                     self.end(end, batch);
@@ -231,16 +231,20 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Waits while the node learns what has happened during its standstill.
     #[cold]
-    fn poll_waking(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) -> Poll<()> {
+    fn poll_node_stall_recovery(
+        &mut self,
+        cx: &mut Context<'_>,
+        batch: &mut FlushAndMetricsBatch,
+    ) -> Poll<()> {
         batch.flush();
         let goes_on = match &self.phase {
             // A CONNECT that its client has given up would take the session from the client's present connection.
-            ConnectionPhase::Connecting => match self.read_ahead(cx, batch) {
+            ConnectionPhase::Connecting => match self.read_ahead_for_eof(cx, batch) {
                 Ok(()) if self.has_ended => Err(ReadStopReason::Lost),
                 read => read,
             },
             ConnectionPhase::Pending(pending)
-                if self.broker.route_barrier.has_missed_move(clock::since(self.last_read)) =>
+                if self.broker.route_barrier.has_session_move_timed_out(clock::since(self.last_read)) =>
             {
                 Err(ReadStopReason::refused(ReasonCode::ServerBusy, pending.version()))
             }
@@ -254,9 +258,9 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Sets the timer so that a publisher's matches are released when it falls silent.
-    fn remember(&mut self) {
+    fn schedule_match_cache_release(&mut self) {
         let ConnectionPhase::Open(open) = &mut self.phase else { return };
-        if !open.remembers && open.client.remembers_matches() {
+        if !open.remembers && open.client.has_cached_matches() {
             open.remembers = true;
             let due = open
                 .silence_max
@@ -266,7 +270,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Writes what the socket refused from other tasks, what they could not write, and what the transport buffers.
-    fn poll_drain(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) {
+    fn poll_flush_pending_output(&mut self, cx: &mut Context<'_>, batch: &mut FlushAndMetricsBatch) {
         let transport = &mut self.transport;
         if let ConnectionPhase::Open(open) = &self.phase
             && let ClientConnection { client, epoch, .. } = &open.client
@@ -313,7 +317,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             // Answers are dropped from now on, so they cannot pile up.
             Some(ReadPauseReason::UnreadAnswers) if self.signal.has_write_failed() => return false,
             // A client that does not read has gone, or will not send an acknowledgement soon.
-            Some(ReadPauseReason::UnreadAnswers) => self.signal.release_followers(usize::MAX),
+            Some(ReadPauseReason::UnreadAnswers) => self.signal.release_input_waiters(usize::MAX),
             None => {}
         }
         hold.is_some()
@@ -324,7 +328,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             let open = match &mut self.phase {
                 ConnectionPhase::Open(open) => open,
                 ConnectionPhase::Pending(pending) => {
-                    let due = self.last_read + self.broker.route_barrier.connect_patience();
+                    let due = self.last_read + self.broker.route_barrier.connect_session_move_timeout();
                     if pending.awaits_session() && clock::now() < due {
                         self.timer.as_mut().reset(due.into());
                         continue;
@@ -360,9 +364,9 @@ impl<T: ClientTransport> ConnectionTask<T> {
             }
             let quiet = self.last_read + MATCH_CACHE_IDLE_TIMEOUT;
             if quiet <= now {
-                open.client.forget_matches();
+                open.client.clear_publish_caches();
             }
-            open.remembers = open.client.remembers_matches();
+            open.remembers = open.client.has_cached_matches();
             let next = if open.remembers { due.min(quiet) } else { due };
             self.timer.as_mut().reset(next.into());
         }
@@ -409,7 +413,7 @@ impl<T: ClientTransport> Future for ConnectionTask<T> {
         let this = &mut *self;
         this.signal.waker.register(cx.waker());
         let mut batch = FlushAndMetricsBatch::new(clock::now());
-        batch.take_on(std::mem::take(&mut this.touched));
+        batch.adopt_unflushed_clients(std::mem::take(&mut this.touched));
         let done = this.drive(cx, &mut batch);
         if done.is_ready() {
             batch.flush();

@@ -31,7 +31,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
     ) -> Poll<Result<(), ReadStopReason>> {
         if std::mem::take(&mut self.held_back) {
             // The memory is that of a whole read, which may be several times as much as a packet in it.
-            self.handle_partial(false, batch)?;
+            self.handle_buffered_packets(false, batch)?;
             return Poll::Ready(Ok(()));
         }
         if self.has_ended {
@@ -95,12 +95,12 @@ impl<T: ClientTransport> ConnectionTask<T> {
             Poll::Ready(Err(_) | Ok(0)) => return Poll::Ready(Err(ReadStopReason::Lost)),
             Poll::Ready(Ok(count)) => batch.bytes_in += count as u64,
         }
-        self.handle_partial(true, batch)?;
+        self.handle_buffered_packets(true, batch)?;
         Poll::Ready(Ok(()))
     }
 
     /// Handles the complete packets in `partial`. `may_share` says whether a large payload may keep its memory.
-    fn handle_partial(
+    fn handle_buffered_packets(
         &mut self,
         may_share: bool,
         batch: &mut FlushAndMetricsBatch,
@@ -179,14 +179,14 @@ impl<T: ClientTransport> ConnectionTask<T> {
             ConnectionPhase::Open(_) | ConnectionPhase::Closing { .. } => {
                 codec::frame_len(input, self.limits.max_packet_size).map_err(ReadStopReason::Undecodable)
             }
-            ConnectionPhase::Pending(pending) => self.frame_len_of_unknown(input, Some(pending)),
-            ConnectionPhase::Connecting => self.frame_len_of_unknown(input, None),
+            ConnectionPhase::Pending(pending) => self.frame_len_before_accept(input, Some(pending)),
+            ConnectionPhase::Connecting => self.frame_len_before_accept(input, None),
         }
     }
 
     /// Like [`ConnectionTask::frame_len`], for a client that is not accepted yet.
     #[cold]
-    fn frame_len_of_unknown(
+    fn frame_len_before_accept(
         &self,
         input: &[u8],
         pending: Option<&PendingConnect>,
@@ -198,7 +198,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 .map_err(|error| ReadStopReason::refused(error.reason_code(), pending.version()));
         }
         if !codec::may_be_connect(input) {
-            self.report_other_protocol(input);
+            self.log_non_mqtt_protocol(input);
             return Err(ReadStopReason::Lost); // [MQTT-3.1.0-1]; there is no need to wait for the rest.
         }
         codec::frame_len(input, max_connect_size.min(max_packet_size))
@@ -218,7 +218,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
 
     /// Logs that a connection does not begin like MQTT.
     #[cold]
-    fn report_other_protocol(&self, input: &[u8]) {
+    fn log_non_mqtt_protocol(&self, input: &[u8]) {
         let what = match input {
             [0x16, ..] => {
                 "it begins with TLS: let the client use a listener with TLS (mqtts, wss), or connect without TLS"

@@ -91,7 +91,7 @@ impl<S: ClientTransport> WebSocket<S> {
     }
 
     /// Notes that `count` bytes of headers and control frames were written.
-    fn advance_own(&mut self, count: usize) {
+    fn advance_framing_bytes(&mut self, count: usize) {
         self.control_written += count;
         if self.control_written == self.own.len() {
             self.own = SmallVec::new();
@@ -99,12 +99,12 @@ impl<S: ClientTransport> WebSocket<S> {
         }
     }
 
-    fn poll_write_own(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+    fn poll_write_framing_bytes(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         while self.control_written < self.own.len() {
             let own = self.own.get(self.control_written..).unwrap_or_default();
             match ready!(Pin::new(&mut self.stream).poll_write(cx, own))? {
                 0 => return Poll::Ready(Err(io::ErrorKind::WriteZero.into())),
-                count => self.advance_own(count),
+                count => self.advance_framing_bytes(count),
             }
         }
         Poll::Ready(Ok(()))
@@ -209,7 +209,7 @@ impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
             let own = own.len();
             let count = ready!(Pin::new(&mut this.stream).poll_write_vectored(cx, &all))?;
             drop(all);
-            this.advance_own(count.min(own));
+            this.advance_framing_bytes(count.min(own));
             if count == 0 || count > own {
                 let payload = count.saturating_sub(own);
                 this.frame_left -= payload;
@@ -220,7 +220,7 @@ impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.queue_pong();
-        ready!(self.poll_write_own(cx))?;
+        ready!(self.poll_write_framing_bytes(cx))?;
         Pin::new(&mut self.stream).poll_flush(cx)
     }
 
@@ -231,7 +231,7 @@ impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
                 let code = self.deframer.close_code().to_be_bytes();
                 self.queue(OpCode::Control(Control::Close), &code);
             }
-            ready!(self.poll_write_own(cx))?;
+            ready!(self.poll_write_framing_bytes(cx))?;
         }
         Pin::new(&mut self.stream).poll_shutdown(cx)
     }

@@ -67,7 +67,7 @@ async fn run(issuer: ServiceEndpoint, keys: Arc<RemoteJwtKeys>) {
             Ok((fetched, age)) => {
                 if keys.current().is_none_or(|former| *former != fetched) {
                     tracing::info!(%url, "jwt_key_url has {fetched}");
-                    for advice in fetched.doubts_about_published() {
+                    for advice in fetched.warnings_for_remote_keys() {
                         tracing::warn!(%url, "{advice}");
                     }
                 }

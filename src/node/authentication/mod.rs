@@ -72,11 +72,11 @@ impl AuthenticationServices {
     pub fn access(&self, config: &Config) -> AccessConfig {
         let tables = config.listeners_with_settings().into_iter().filter(ClientListener::has_table);
         let listeners = tables.map(|listener| {
-            let access = self.access_alone(&listener.config);
+            let access = self.access_without_listeners(&listener.config);
             let ClientListener { name, mountpoint, separate_client_ids, .. } = listener;
             (name.into(), AccessConfig { mountpoint, separate_client_ids, ..access })
         });
-        AccessConfig { listeners: listeners.collect(), ..self.access_alone(config) }
+        AccessConfig { listeners: listeners.collect(), ..self.access_without_listeners(config) }
     }
 
     /// Returns the single sign-on of a configuration.
@@ -100,7 +100,7 @@ impl AuthenticationServices {
     }
 
     /// Returns the users and rules without those of listeners.
-    fn access_alone(&self, config: &Config) -> AccessConfig {
+    fn access_without_listeners(&self, config: &Config) -> AccessConfig {
         AccessConfig {
             authenticators: config.authenticators.clone(),
             passwords: config.password_file.clone(),

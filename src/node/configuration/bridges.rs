@@ -89,7 +89,7 @@ impl BridgePlacement {
         here.retain(|bridge| !in_force.forbidden_bridges.contains_key(&bridge.name));
         let mut faults = placed.bridges.run_only(&here, in_force.common.bridge_options()).await;
         let may_come = |name: &str| {
-            let home = self.home_of(placed, name, &in_force);
+            let home = self.session_node_of(placed, name, &in_force);
             here.iter().all(|it| it.name != name) && home.is_some_and(|it| !self.cluster.context.is_far(&it))
         };
         let unable = in_force.unfit_bridges.iter().chain(&in_force.forbidden_bridges);
@@ -123,7 +123,7 @@ impl BridgePlacement {
     }
 
     /// Returns the node with a bridge's session. A new bridge begins on the node that has made the revision.
-    fn home_of(
+    fn session_node_of(
         &self,
         placed: &BridgePlacementState,
         bridge: &str,
@@ -141,7 +141,7 @@ impl BridgePlacement {
         in_force: &ActiveConfig,
         now: Instant,
     ) -> bool {
-        let Some(home) = self.home_of(placed, bridge, in_force) else { return false };
+        let Some(home) = self.session_node_of(placed, bridge, in_force) else { return false };
         let context = &self.cluster.context;
         let (me, live) = (context.name_of_node(), self.cluster.sets.live_names());
         if home == *me || live.contains(&home) || context.is_far(&home) {

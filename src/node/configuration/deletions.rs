@@ -14,7 +14,7 @@ type RetentionLimits = BTreeMap<(RetentionConfigTable, String), Retention>;
 impl ConfigApplier {
     /// Returns the data that this text of the cluster's configuration would delete, in words.
     pub fn deletions(&self, text: &str) -> Vec<String> {
-        let (former, next) = (&self.in_force().config, &self.with_text(text));
+        let (former, next) = (&self.in_force().config, &self.config_with_cluster_text(text));
         let (mut all, limits) = (Vec::new(), self.limits_of(next));
         for (key @ (table, name), present) in &self.present_limits() {
             let Some(next) = limits.get(key) else {
@@ -55,7 +55,7 @@ impl ConfigApplier {
     }
 
     /// Lets the present limits apply for another hour, where `next` has other ones.
-    pub(super) fn postpone_deletions(&self, next: &Config) {
+    pub(super) fn postpone_retention_changes(&self, next: &Config) {
         let (next, former) = (self.limits_of(next), &self.broker.context.blocks.former_limits);
         let keep = |limits: RetentionLimits, ago| {
             let tightened =
@@ -70,12 +70,12 @@ impl ConfigApplier {
                 kept.iter().map(|it| Duration::from_millis(clock::cluster_ms().saturating_sub(it.at_ms)));
             let before = kept.iter().skip(1).map(|it| &*it.text).chain([""]);
             for (ago, text) in ages.take_while(|ago| *ago < Retention::UNDO_WITHIN).zip(before) {
-                keep(self.limits_of(&self.with_text(text)), ago);
+                keep(self.limits_of(&self.config_with_cluster_text(text)), ago);
             }
         }
     }
 
-    fn with_text(&self, text: &str) -> Config {
+    fn config_with_cluster_text(&self, text: &str) -> Config {
         CommonConfig::parse(CLUSTER_CONFIG_ERROR_LABEL, text).0.over(&self.in_force().own)
     }
 

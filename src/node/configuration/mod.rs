@@ -88,7 +88,7 @@ impl ActiveConfig {
                 unfit_bridges.insert(bridge.name.clone(), error.to_string());
             }
         }
-        let agreed = config.agreed_values();
+        let agreed = config.values_that_should_agree();
         ActiveConfig { agreed, own, revision, common, config, faults, unfit_bridges, forbidden_bridges }
     }
 
@@ -132,7 +132,7 @@ impl ConfigApplier {
         let (services, own) = (self.authentication.lock(), &self.in_force().own);
         guard.replace(own.http_token.clone(), own.http_read_token.clone());
         guard.set_proxy_authenticates(own.http_proxy_authenticates);
-        guard.replace_team(own.http_guests, services.sign_on(own));
+        guard.set_guest_access_and_sign_on(own.http_guests, services.sign_on(own));
     }
 
     /// Returns the reasons why this node would not run with a text, on the cluster's site `site`. It reads files.
@@ -155,7 +155,7 @@ impl ConfigApplier {
 
     /// Returns the sink with this name as the node would run it with a text, or the faults of the text. The sink may
     /// read only what the cluster's configuration may name. It reads files.
-    pub fn sink_with(&self, text: String, name: &str) -> Result<SinkConfig, String> {
+    pub fn sink_config_from_text(&self, text: String, name: &str) -> Result<SinkConfig, String> {
         let revision = ClusterConfigRevision { text, ..ClusterConfigRevision::default() };
         let ActiveConfig { config, faults, .. } =
             ActiveConfig::of(self.in_force().own.clone(), Some(Arc::new(revision)));
@@ -172,7 +172,7 @@ impl ConfigApplier {
     /// Puts the latest revision into force, with a new configuration of the node if there is one. It may take a while.
     pub fn update(&self, own: Option<Config>) {
         let mut services = self.authentication.lock();
-        while let Some(joined) = self.next_to_join() {
+        while let Some(joined) = self.next_merge_revision() {
             self.broker.tables.write_revision(&joined);
         }
         let (former, revision) = (self.in_force(), self.broker.tables.revisions().into_iter().next());
@@ -183,7 +183,7 @@ impl ConfigApplier {
         let next = Arc::new(ActiveConfig::of(own.unwrap_or_else(|| former.own.clone()), revision));
         next.log();
         let config = &next.config;
-        self.postpone_deletions(config);
+        self.postpone_retention_changes(config);
         self.sinks.get().inspect(|sinks| sinks.replace(&config.rule, &config.sink));
         self.broker.queues.declare(&config.queue);
         self.broker.histories.declare(&config.history);
@@ -193,7 +193,8 @@ impl ConfigApplier {
         let former_access = services.access(&former.config);
         services.replace(&former.config, config);
         let access = services.access(config);
-        let has_other_rules = !access.has_rules_of(&former_access) || config.queue != former.config.queue;
+        let has_other_rules =
+            !access.has_same_rules_as(&former_access) || config.queue != former.config.queue;
         if former_access.acl.is_some() && access.acl.is_none() {
             tracing::warn!(
                 "the access rules are gone, so clients may use every topic: check that this is meant, or set acl_file again"
@@ -203,20 +204,20 @@ impl ConfigApplier {
             self.broker.permissions.replace_access(access);
         }
         if (&config.queue, &config.history) != (&former.config.queue, &former.config.history) {
-            self.broker.subscriptions.renew_all_premature(crate::machine::clock::now());
+            self.broker.subscriptions.resubscribe_all_newly_declared(crate::machine::clock::now());
         }
         if config.grant != former.config.grant && self.sinks.get().is_some() {
             crate::edge::apply_grants(&self.broker);
         }
         self.in_force.send_replace(next);
         // Before the sinks start, the node is still reading its disk.
-        self.sinks.get().inspect(|_| self.broker.tables.remember_queues());
-        if has_other_rules && let ended @ 1.. = self.broker.subscriptions.apply_rules() {
+        self.sinks.get().inspect(|_| self.broker.tables.replicate_declared_queues());
+        if has_other_rules && let ended @ 1.. = self.broker.subscriptions.enforce_access_rules() {
             tracing::info!(ended, "subscriptions that the access rules do not allow any more have ended");
         }
     }
 
-    fn next_to_join(&self) -> Option<ClusterConfigRevision> {
+    fn next_merge_revision(&self) -> Option<ClusterConfigRevision> {
         let (tables, _) = (&self.broker.tables, self.sinks.get()?);
         let kept = tables.kept_revisions();
         joining::next_merged_revision(&tables.revisions(), &kept)
@@ -284,7 +285,7 @@ impl ActiveConfig {
 }
 
 fn warn_of_ineffective_rules(own: &Config) {
-    for advice in own.futile_rules(own) {
+    for advice in own.never_matching_rule_warnings(own) {
         tracing::warn!("{advice}");
     }
 }

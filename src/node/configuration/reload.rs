@@ -52,7 +52,7 @@ impl Node {
         // A setting that waits for a restart must not be the one that makes the others safe.
         let next = in_force.adopting(config);
         next.validate()?;
-        let stores_cookie = in_force.stores_membership() && in_force.cookies.is_empty();
+        let stores_cookie = in_force.stores_name_and_cookie() && in_force.cookies.is_empty();
         if stores_cookie && !next.cookies.is_empty() {
             let reason =
                 "the node uses the cookie in its data directory: restart it to use this one".to_owned();
@@ -80,10 +80,10 @@ impl Node {
             *self.view.tls_files.lock() = files;
         }
         let (broker, revoked) = (self.broker.clone(), revoked.unwrap_or_else(|| self.tls.revoked()));
-        let ended = spawn_blocking(move || broker.permissions.replace_revoked(revoked));
+        let ended = spawn_blocking(move || broker.permissions.enforce_revoked_certificates(revoked));
         ended.await.map_err(|_| ReloadError::Panicked)?;
         preflight::warn_of_likely_config_mistakes(&next, &self.broker);
-        for advice in in_force.doubts_about_reload(config) {
+        for advice in in_force.reload_security_warnings(config) {
             tracing::warn!("{advice}");
         }
         if !in_force.cookies.iter().any(|cookie| next.cookies.contains(cookie)) && !next.cookies.is_empty() {

@@ -35,7 +35,7 @@ impl SecretSourcePolicy {
     /// Returns the policy of a node whose own sources give this configuration.
     pub fn of(own: &Config) -> SecretSourcePolicy {
         let of_listeners =
-            own.listener.iter().filter_map(|it| it.own_text("tls_key_file")).map(PathBuf::from);
+            own.listener.iter().filter_map(|it| it.override_text("tls_key_file")).map(PathBuf::from);
         let keys = own.tls_key_file.iter().chain(&own.cluster_tls_key_file);
         SecretSourcePolicy {
             sources: own.secret_sources.clone(),

@@ -35,7 +35,7 @@ impl LastValueSearch {
         // The caller has paused, and now holds memory that other readers wait for.
         self.pull.hurry();
         loop {
-            reader.with_reading(|_| ())?;
+            reader.with_replay_progress(|_| ())?;
             self.pull.fetch(self.position.clone()).await;
             while let Some(FoundHistorySpan { track, after, stamp, content }) = self.pull.merge.take() {
                 self.position.add(track, after, stamp);

@@ -85,10 +85,10 @@ impl HistoryReadService {
     }
 
     /// Has the leads of the other nodes measured, as long as any history is declared.
-    pub async fn follow_fastest_clock(self: Arc<Self>) {
+    pub async fn measure_peer_clock_leads(self: Arc<Self>) {
         loop {
-            self.broker.histories.any_declared().await;
-            self.cluster.measure_leads().await;
+            self.broker.histories.wait_until_any_declared().await;
+            self.cluster.measure_clock_leads().await;
         }
     }
 

@@ -137,7 +137,7 @@ impl HistoryPull {
         self.nodes = members.len() + 1;
         let (mut is_late, mut has_more, mut has_found) = (false, false, false);
         for (node, answer) in own.map(|own| (me, own)).into_iter().chain(others) {
-            match self.complete(&node, answer).await {
+            match self.fetch_record_rest(&node, answer).await {
                 Ok(answer)
                     if answer.is_partial
                         && self.handle_failure(node.clone(), &HistoryFetchError::Fetching, began) => {}
@@ -174,18 +174,18 @@ impl HistoryPull {
     }
 
     /// Fetches the rest of a record that is too long for one answer.
-    async fn complete(
+    async fn fetch_record_rest(
         &self,
         node: &str,
         answer: Result<HistoryScanAnswer, HistoryFetchError>,
     ) -> Result<HistoryScanAnswer, HistoryFetchError> {
         let (mut answer, reading) = (answer?, &self.reading);
-        while let Some(query) = answer.question_for_rest(&self.query) {
+        while let Some(query) = answer.query_for_record_rest(&self.query) {
             let rest = match node == reading.cluster.context.name_of_node().as_str() {
                 true => Some(reading.ask_self(&query).await),
                 false => reading.ask_members(&query, |name| name == node).await.pop().map(|(_, rest)| rest),
             };
-            if !rest.transpose()?.is_some_and(|rest| answer.add_rest(&rest)) {
+            if !rest.transpose()?.is_some_and(|rest| answer.append_record_rest(&rest)) {
                 return Err(HistoryFetchError::Unanswered(NoResponseReason::Busy));
             }
         }

@@ -27,7 +27,7 @@ impl HistoryReadService {
     pub async fn serve_subscribers(self: Arc<Self>) {
         let mut tasks = JoinSet::new();
         loop {
-            for reader in self.broker.histories.next_readers().await {
+            for reader in self.broker.histories.wait_for_readers_to_spawn().await {
                 spawn_in(&mut tasks, self.clone().read(reader));
             }
             while tasks.try_join_next().is_some() {}
@@ -39,7 +39,8 @@ impl HistoryReadService {
         let history = self.history_of(&reader).await?;
         history.counts.readers.fetch_add(1, Relaxed);
         let _counted = ReaderCountGuard(history.counts.clone());
-        let (start, began, awaits_last) = reader.with_reading(|it| (it.start, it.began, it.awaits_last))?;
+        let (start, began, awaits_last) =
+            reader.with_replay_progress(|it| (it.start, it.began, it.awaits_last))?;
         let begin = |wanted, is_replay| {
             let mut pull = HistoryPull::new(&self, &history.config, reader.filter.clone(), wanted);
             pull.is_replay = is_replay;
@@ -68,7 +69,7 @@ impl HistoryReadService {
 
                 self.deliver(&mut reader, &history, records).await?;
                 if last.take_if(|it| it.pull.is_complete()).is_some() {
-                    self.broker.histories.end_last(&reader);
+                    self.broker.histories.finish_last_value_replay(&reader);
                 }
             }
             pull.follow(&history.config);
@@ -93,7 +94,7 @@ impl HistoryReadService {
         for found in &mut records {
             while !self.broker.histories.screen(reader, history, found) {
                 reader.room.notified().await;
-                reader.with_reading(|_| ())?;
+                reader.with_replay_progress(|_| ())?;
             }
         }
         let mut records = records.into_iter();
@@ -116,7 +117,7 @@ impl HistoryReadService {
             if let Some(history) = self.broker.router.history(&reader.history) {
                 return Some(history);
             }
-            reader.with_reading(|_| ())?;
+            reader.with_replay_progress(|_| ())?;
             if !std::mem::replace(&mut has_warned, true) {
                 let (client, history) = (reader.client_id(), &reader.history);
                 tracing::warn!(
@@ -140,7 +141,7 @@ async fn acquire_unless_reader_ends<'a>(
     loop {
         match timeout(HISTORY_READER_END_CHECK_EVERY, &mut acquired).await {
             Ok(permit) => return permit.ok(),
-            Err(_) => reader.with_reading(|_| ())?,
+            Err(_) => reader.with_replay_progress(|_| ())?,
         }
     }
 }

@@ -87,7 +87,7 @@ impl HistoryReadService {
         match search.last {
             None if search.is_by_topic => tokio::time::timeout(
                 PAGE_AND_LAST_VALUES_TIMEOUTS.1,
-                self.page_by_topic(&history.config, &search, stamps),
+                self.page_of_newest_per_topic(&history.config, &search, stamps),
             )
             .await
             .map_err(|_| RecordsRefused::TooSlow),
@@ -148,7 +148,7 @@ impl HistoryReadService {
     }
 
     /// Returns the newest record of each topic, as far back as a page and its time allow.
-    async fn page_by_topic(
+    async fn page_of_newest_per_topic(
         self: &Arc<Self>,
         history: &HistoryConfig,
         search: &RecordsSearch,
@@ -192,7 +192,7 @@ impl HistoryReadService {
             (missing, through, span) = (pull.missing().collect(), from, span.saturating_mul(4));
         }
         let mut messages = Vec::from_iter(newest.into_values());
-        messages.thin_sort_by_key(|it| it.at_us);
+        messages.small_code_sort_by_key(|it| it.at_us);
         let next =
             Some(through.max(floor)).filter(|it| *it > oldest).map(|it| next_page(&format!("{oldest}-{it}")));
         RecordsPage { messages, next, gaps: Vec::new(), missing }

@@ -30,13 +30,13 @@ impl AuditWriter {
 
     /// Writes the sums that are due.
     pub fn handle_tick(&self) {
-        let sums = self.throttle.lock().poll_sums(clock::now());
+        let sums = self.throttle.lock().poll_summary_entries(clock::now());
         self.write(sums);
     }
 
     /// Writes all sums, because the node stops.
     pub fn flush(&self) {
-        let sums = self.throttle.lock().take_sums();
+        let sums = self.throttle.lock().take_summary_entries();
         self.write(sums);
     }
 

@@ -80,7 +80,8 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
         first.insert(filter.to_string(), (filter.clone(), options.qos))
     });
     for (filter, qos) in first.into_page().0 {
-        let denied = broker.routing.restriction(&client, &filter, qos).map(|refusal| refusal.to_string());
+        let denied =
+            broker.routing.read_restriction_reason(&client, &filter, qos).map(|refusal| refusal.to_string());
         view.subscriptions.push(CheckedSubscription {
             filter: truncate_event_text(&filter.to_string()),
             qos: qos as u8,
@@ -114,7 +115,7 @@ pub(super) fn waiting_messages(broker: &Broker, id: &str) -> Vec<MessageView> {
         backlog.unloaded_from(0).next().filter(|_| messages.len() < SHOWN_WAITING_MESSAGES_MAX).cloned();
     drop(state);
     messages.extend(
-        run.and_then(|run| broker.context.blocks.load_now(&run))
+        run.and_then(|run| broker.context.blocks.load_blocking(&run))
             .into_iter()
             .flat_map(|run| run.entries::<QueuedMessage>(clocks).0),
     );

@@ -61,20 +61,20 @@ pub(super) fn collect_health_findings(
         found.add(true, guide::SITE_PARTITIONED, text, advice);
     }
     found.conflicts();
-    found.stalls();
-    found.paths();
-    found.network();
+    found.add_stall_findings();
+    found.add_path_findings();
+    found.add_network_findings();
     found.members();
-    found.clocks();
-    found.admission();
-    found.denials();
-    found.losses();
-    found.backlogs();
-    found.replicas();
-    found.work();
-    found.sinks_and_bridges();
-    found.queues();
-    found.configuration(revisions);
+    found.add_clock_findings();
+    found.add_admission_findings();
+    found.add_access_denial_findings();
+    found.add_loss_findings();
+    found.add_backlog_findings();
+    found.add_replica_findings();
+    found.add_session_move_findings();
+    found.add_sink_and_bridge_findings();
+    found.add_queue_findings();
+    found.add_config_findings(revisions);
     if let Some(secret) = secrets.first() {
         let advice = format!("All nodes and backups store it. Remove it, and apply the file again: {secret}");
         found.add(false, guide::SECRET, "The cluster's configuration has a secret.".to_owned(), &advice);
@@ -88,7 +88,7 @@ pub(super) fn collect_health_findings(
             advice,
         );
     }
-    found.all.thin_sort_by_key(|finding| !finding.critical);
+    found.all.small_code_sort_by_key(|finding| !finding.critical);
     found.all
 }
 
@@ -118,7 +118,7 @@ pub(super) fn settings_differing_in_site<'a>(
             .into_iter()
             .map(|(value, nodes)| (value.to_owned(), nodes.into_iter().map(str::to_owned).collect()))
             .collect();
-        values.thin_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
+        values.small_code_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
         Difference { setting: setting.to_owned(), values }
     };
     all.into_iter().filter(|(_, values)| values.len() > 1).map(difference).collect()
@@ -144,7 +144,7 @@ impl<'a> HealthFindings<'a> {
         Some((self.reports().map(number).fold(0, u64::saturating_add), nodes))
     }
 
-    fn paths(&mut self) {
+    fn add_path_findings(&mut self) {
         let nodes: BTreeMap<&str, &NodeOverview> =
             self.view.nodes.iter().map(|it| (&*it.name, it)).collect_map();
         let live = |name: &str| nodes.get(name).copied().filter(|it| it.state < MemberState::Dead);
@@ -161,7 +161,7 @@ impl<'a> HealthFindings<'a> {
         self.add(true, guide::NO_PATH, format!("Alive, but without a path from {from}: {to}."), advice);
     }
 
-    fn stalls(&mut self) {
+    fn add_stall_findings(&mut self) {
         for stall in
             [ForwardStallReason::Blocked, ForwardStallReason::Unconfirmed, ForwardStallReason::LongMessage]
         {
@@ -195,7 +195,7 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn network(&mut self) {
+    fn add_network_findings(&mut self) {
         let all: Vec<_> =
             self.reports().filter_map(|it| Some((&*it.stats.node, it.bottleneck.as_ref()?))).collect();
         let Some((from, worst)) = all.iter().max_by_key(|(_, it)| it.delay_ms) else { return };
@@ -203,7 +203,7 @@ impl<'a> HealthFindings<'a> {
             let each = all.iter().filter_map(|(_, it)| it.bytes_per_second.get(purpose.label()).copied());
             (purpose, each.fold(0, u64::saturating_add))
         });
-        rates.thin_sort_by_key(|(_, rate)| Reverse(*rate));
+        rates.small_code_sort_by_key(|(_, rate)| Reverse(*rate));
         let total = rates.iter().map(|(_, rate)| *rate).fold(0, u64::saturating_add);
         let shares = rates.iter().filter_map(|(purpose, rate)| {
             let percent = rate.saturating_mul(100) / total.max(1);
@@ -236,7 +236,7 @@ impl<'a> HealthFindings<'a> {
         self.add(false, guide::BOTTLENECK, text, &advice);
     }
 
-    fn admission(&mut self) {
+    fn add_admission_findings(&mut self) {
         let limits: BTreeSet<&String> = self.reports().filter_map(|it| it.refusing.as_ref()).collect_set();
         for limit in limits {
             let nodes = self.sum(|it| (it.refusing.as_ref() == Some(limit)).into()).unwrap_or_default().1;
@@ -246,7 +246,7 @@ impl<'a> HealthFindings<'a> {
     }
 
     /// Finds access rules that let nothing pass. Single denials are what rules are for.
-    fn denials(&mut self) {
+    fn add_access_denial_findings(&mut self) {
         let denies_all = |span: usize| {
             let sum = |count: fn(&TrafficView) -> u64| {
                 self.reports().filter_map(|it| it.traffic.get(span)).map(count).fold(0, u64::saturating_add)
@@ -267,12 +267,12 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn losses(&mut self) {
+    fn add_loss_findings(&mut self) {
         let certain =
             self.sum(|it| it.unseen_losses.saturating_sub(it.possible_losses)).map(|sum| ("Lost", sum));
         let possible = self.sum(|it| it.possible_losses).map(|sum| ("Possibly lost", sum));
         let mut named = Vec::from_iter(self.reports().flat_map(|it| &it.losses));
-        named.thin_sort_by_key(|it| Reverse(it.messages));
+        named.small_code_sort_by_key(|it| Reverse(it.messages));
         let texts = Vec::from_iter(
             named.iter().map(|it| format!("{} for {:?} ({})", it.messages, it.receiver, it.reason)),
         );
@@ -332,7 +332,7 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn backlogs(&mut self) {
+    fn add_backlog_findings(&mut self) {
         if let Some((_, nodes)) = self.sum(|it| it.lacks_disk.into()) {
             let advice = "Publishes for persistent sessions are refused there: free disk space, or check the disk and the log.";
             self.add(true, guide::DISK, format!("The disk is full or fails on {nodes}."), advice);
@@ -370,7 +370,7 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn replicas(&mut self) {
+    fn add_replica_findings(&mut self) {
         for report in self.reports() {
             for DeclinedView { node, receiver, messages } in &report.declined {
                 let (messages, receiver) = (
@@ -391,7 +391,7 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn work(&mut self) {
+    fn add_session_move_findings(&mut self) {
         for report in self.reports() {
             for WorkView { kind, done, left, seconds_left } in &report.work {
                 let wait = "Wait until this is done before you stop a node.";
@@ -412,7 +412,7 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn queues(&mut self) {
+    fn add_queue_findings(&mut self) {
         for (name, queue) in queues::sum(self.reports().flat_map(|it| &it.queues)) {
             if let Some(worker) = &queue.blocked_worker {
                 let text = format!(
@@ -464,7 +464,7 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn sinks_and_bridges(&mut self) {
+    fn add_sink_and_bridge_findings(&mut self) {
         let sinks: BTreeSet<&str> =
             self.reports().flat_map(|it| &it.sinks).map(|sink| &*sink.name).collect_set();
         for name in sinks {
@@ -515,7 +515,7 @@ impl<'a> HealthFindings<'a> {
         }
     }
 
-    fn configuration(&mut self, revisions: &[Arc<ClusterConfigRevision>]) {
+    fn add_config_findings(&mut self, revisions: &[Arc<ClusterConfigRevision>]) {
         let faults: BTreeSet<&String> = self.reports().flat_map(|it| &it.faults).collect_set();
         for fault in faults {
             let nodes = self.sum(|it| it.faults.contains(fault).into()).unwrap_or_default().1;

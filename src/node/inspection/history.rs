@@ -58,7 +58,8 @@ impl ConsoleInspector {
             ))
             .await;
             let inspector = self.clone();
-            before = spawn_blocking(move || inspector.sample(before)).await.unwrap_or_default();
+            before =
+                spawn_blocking(move || inspector.record_traffic_sample(before)).await.unwrap_or_default();
         }
     }
 
@@ -87,7 +88,7 @@ impl ConsoleInspector {
         }
     }
 
-    fn sample(&self, before: TrafficCounterTotals) -> TrafficCounterTotals {
+    fn record_traffic_sample(&self, before: TrafficCounterTotals) -> TrafficCounterTotals {
         let (broker, cluster) = (&self.node.broker, &self.node.cluster);
         let at = (clock::cluster_ms() + TRAFFIC_SAMPLE_INTERVAL_MS / 2) / TRAFFIC_SAMPLE_INTERVAL_MS
             * TRAFFIC_SAMPLE_INTERVAL_MS

@@ -91,7 +91,7 @@ impl ConsoleInspector {
 
     /// Returns the sinks and the rules of this node.
     pub fn sinks(&self) -> SinksView {
-        super::sinks::local_sinks_view(&self.node.sinks, &self.node.broker, &self.name())
+        super::sinks::local_sinks_view(&self.node.sinks, &self.node.broker, &self.own_node_name())
     }
 
     /// Asks this node and all others. Returns their answers by their names, and the nodes that give none.
@@ -109,7 +109,7 @@ impl ConsoleInspector {
         split(all)
     }
 
-    fn name(&self) -> String {
+    fn own_node_name(&self) -> String {
         self.node.cluster.context.name_of_node().to_string()
     }
 }
@@ -128,7 +128,7 @@ impl Inspection for ConsoleInspector {
     }
 
     fn search(&self, text: &str, limit: usize) -> ClientsPage {
-        clients::search(&self.node.broker, &self.name(), text, limit)
+        clients::search(&self.node.broker, &self.own_node_name(), text, limit)
     }
 
     fn away_clients(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
@@ -159,7 +159,7 @@ impl Inspection for ConsoleInspector {
     }
 
     fn system_topics(&self, asker: &str) -> Vec<(String, String)> {
-        self.node.broker.system.system_topics(asker == self.name(), clock::now())
+        self.node.broker.system.system_topics(asker == self.own_node_name(), clock::now())
     }
 
     fn explain(&self, attempt: &AccessAttempt<'_>) -> Vec<DecisionView> {
@@ -210,9 +210,9 @@ impl Inspection for ConsoleInspector {
     fn try_sink(self: Arc<Self>, text: String, name: String) -> Later<Result<(), String>> {
         let (configuration, site) = (self.node.configuration.clone(), self.site());
         Box::pin(async move {
-            let draft = spawn_blocking(move || configuration.sink_with(text, &name));
+            let draft = spawn_blocking(move || configuration.sink_config_from_text(text, &name));
             let draft = draft.await.map_err(|error| error.to_string())??;
-            if !draft.is_reached_from(&site) {
+            if !draft.is_written_directly_from(&site) {
                 return Err(format!(
                     "sink {}: the nodes of another site write its rows: test it on one of them",
                     draft.name
@@ -228,7 +228,7 @@ impl Inspection for ConsoleInspector {
 
     fn check_config(&self, text: &str, site: &str) -> Vec<String> {
         let mut faults = self.node.configuration.check(text, site);
-        if self.node.cluster.transport.is_stranded() {
+        if self.node.cluster.transport.has_never_reached_cluster() {
             let why = "this node has never reached the cluster that it is to join, and would replace a configuration that it \
                        does not know: start the other nodes first, or correct --join";
             faults.push(why.to_owned());
@@ -280,7 +280,8 @@ impl Inspection for ConsoleInspector {
             let status = cluster.sets.status(clock::now());
             status.members.iter().any(|member| member.replica.name != status.me.name)
         };
-        cluster.transport.is_ready() && (cluster.sets.unheard_members().is_empty() || has_heard_any())
+        cluster.transport.is_ready()
+            && (cluster.sets.awaited_members_not_in_sets().is_empty() || has_heard_any())
     }
 
     fn users(&self, part: &PageRange) -> UserDetailsPage {
@@ -294,7 +295,7 @@ impl Inspection for ConsoleInspector {
     fn change_users(&self, changes: Vec<UserEdit>) -> Result<Vec<String>, UserEditError> {
         let broker = &self.node.broker;
         if changes.iter().any(|it| !it.verifiers.is_empty()) {
-            broker.permissions.require_passwords()?;
+            broker.permissions.check_password_login_enabled()?;
         }
         let unknown = broker.permissions.unknown_roles(&changes);
         broker.tables.change_users(changes).map(|()| unknown.into_iter().collect())

@@ -70,7 +70,10 @@ impl ConsoleInspector {
             (ReportQueryGroup::OtherSites, 5000),
         ];
         let rounds = pauses.map(|(group, pause_ms)| {
-            self.round(group, wait.map_or(Duration::ZERO, |_| Duration::from_millis(pause_ms)))
+            self.join_or_start_report_round(
+                group,
+                wait.map_or(Duration::ZERO, |_| Duration::from_millis(pause_ms)),
+            )
         });
         let all = async {
             for mut round in rounds {
@@ -78,7 +81,7 @@ impl ConsoleInspector {
             }
         };
         let _ = tokio::time::timeout(wait.unwrap_or(Duration::MAX), all).await;
-        self.assemble(audience)
+        self.assemble_overview(audience)
     }
 
     pub(super) async fn gather_mesh(self: Arc<Self>) -> MeshView {
@@ -100,7 +103,11 @@ impl ConsoleInspector {
     }
 
     /// Returns the round that runs or is younger than `pause`, or else begins one.
-    fn round(self: &Arc<Self>, group: ReportQueryGroup, pause: Duration) -> watch::Receiver<()> {
+    fn join_or_start_report_round(
+        self: &Arc<Self>,
+        group: ReportQueryGroup,
+        pause: Duration,
+    ) -> watch::Receiver<()> {
         let mut rounds = self.reports.rounds.lock();
         if let Some((_, round)) = rounds
             .get(&group)
@@ -110,7 +117,7 @@ impl ConsoleInspector {
         }
         let ((running, round), inspector) = (watch::channel(()), self.clone());
         spawn(async move {
-            let (answers, now) = (inspector.clone().ask(group).await, clock::now());
+            let (answers, now) = (inspector.clone().fetch_node_reports(group).await, clock::now());
             inspector
                 .reports
                 .answers
@@ -122,12 +129,12 @@ impl ConsoleInspector {
         round
     }
 
-    async fn ask(
+    async fn fetch_node_reports(
         self: Arc<Self>,
         group: ReportQueryGroup,
     ) -> Vec<(String, Result<NodeReportResponse, String>)> {
         if group == ReportQueryGroup::Own {
-            let name = self.name();
+            let name = self.own_node_name();
             let report = spawn_blocking(move || self.report()).await.map_err(|error| error.to_string());
             return vec![(name, report.map(|report| NodeReportResponse { report, settings: None }))];
         }
@@ -160,7 +167,7 @@ impl ConsoleInspector {
                 && peer.lag_ops == 0
                 && peer.oldest_seconds < 1.0
         };
-        stats.peers.thin_sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
+        stats.peers.small_code_sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
         stats
             .peers
             .truncate(stats.peers.iter().filter(|peer| !is_plain(peer)).count() + REPORTED_HEALTHY_PEERS_MAX);
@@ -172,7 +179,8 @@ impl ConsoleInspector {
         });
         let lacks_files = stats.connections >= machine::client_sockets_max() as u64;
         let is_full = stats.connections >= broker.context.limits().max_connections as u64;
-        let declined = broker.storage.declined_backlogs().into_iter().take(SHOWN_UNREPLICATED_BACKLOGS_MAX);
+        let declined =
+            broker.storage.under_replicated_backlogs().into_iter().take(SHOWN_UNREPLICATED_BACKLOGS_MAX);
         let work = cluster.context.work.shown(clock::now()).into_iter().map(|(work, progress)| WorkView {
             kind: work.label().to_owned(),
             done: progress.done as u64,
@@ -240,8 +248,8 @@ impl ConsoleInspector {
                 .disk
                 .map_or(0.0, |disk| share(usage.disk, disk))
                 .max(share(usage.memory, budget.memory)),
-            wrong_clock_ms: cluster.context.clock.wrong_wall_ms(),
-            lacks_disk: broker.storage.lacks_disk(),
+            wrong_clock_ms: cluster.context.clock.wall_clock_error_ms(),
+            lacks_disk: broker.storage.disk_is_failing_or_full(),
             unseen_losses: losses.unseen.messages,
             losses: losses.named.into_iter().map(crate::admin::view::LossView::of).collect(),
             possible_losses: losses.unseen.possible,
@@ -251,13 +259,13 @@ impl ConsoleInspector {
             bridges: self
                 .node
                 .bridges
-                .working(Duration::from_secs_f64(findings::INTER_NODE_LAG_WARNING_SECS)),
+                .health_by_bridge(Duration::from_secs_f64(findings::INTER_NODE_LAG_WARNING_SECS)),
             revision: in_force.revision.as_ref().map(|revision| revision.id()),
             faults: [in_force.faults.clone(), self.node.placement.faults()].concat(),
         }
     }
 
-    fn assemble(&self, audience: RedactionAudience) -> OverviewView {
+    fn assemble_overview(&self, audience: RedactionAudience) -> OverviewView {
         let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
         let mut states: BTreeMap<NodeName, MemberState> =
             cluster.sets.missing_members().into_iter().map(|name| (name, MemberState::Dead)).collect_map();
@@ -304,19 +312,19 @@ impl ConsoleInspector {
             settings.into_iter().map(|(at, settings)| (&nodes[at], settings)),
         );
         let mut view = OverviewView {
-            node: self.name(),
+            node: self.own_node_name(),
             cluster: cluster.context.name().to_owned(),
             nodes,
             differences,
             ..OverviewView::default()
         };
-        view.stranded = cluster.transport.is_stranded();
+        view.stranded = cluster.transport.has_never_reached_cluster();
         view.findings = findings::collect_health_findings(
             &view,
             &self.node.broker.tables.revisions(),
             &in_force.common.literal_secrets(),
-            &cluster.nodes_kept_apart(),
-            &cluster.sets.members_of_release_before(),
+            &cluster.nodes_partitioned_within_site(),
+            &cluster.sets.members_on_previous_release(),
         );
         findings::add_edge_findings(&mut view.findings, &self.node.broker.tables.edges());
         view.summary = findings::summary(&view);
@@ -326,7 +334,7 @@ impl ConsoleInspector {
 
 /// Returns a report with as much of its errors as this reader may see. They may quote rows and the configuration.
 fn redact_for_audience(mut report: NodeReport, audience: RedactionAudience) -> NodeReport {
-    report.sinks.iter_mut().for_each(|sink| sink.restrict_to(audience));
+    report.sinks.iter_mut().for_each(|sink| sink.redact_error_for(audience));
     report.faults.iter_mut().for_each(|fault| *fault = Sensitive::new(&fault).error_for(audience));
     report
 }

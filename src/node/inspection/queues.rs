@@ -111,7 +111,7 @@ pub(super) async fn run_queue_action_on_cluster(
     let (nodes, missing) = inspector.ask_all(ActOnQueue { name, action }).await;
     let count = nodes.iter().map(|(_, acted)| acted.count).fold(0, u64::saturating_add);
     let mut jobs: Vec<_> = nodes.into_iter().flat_map(|(_, acted)| acted.jobs).collect();
-    jobs.thin_sort_by_key(|job| Reverse(job.message.age_ms));
+    jobs.small_code_sort_by_key(|job| Reverse(job.message.age_ms));
     jobs.truncate(SHOWN_JOBS_MAX);
     Some(QueueActedView { count, jobs, missing })
 }
@@ -134,7 +134,7 @@ pub(in crate::node) fn run_queue_action_locally(
     };
     let view = |InspectedJob { message, deliveries, reason }| JobView {
         message: clients::waiting_message_view(&message, message.qos, now),
-        node: inspector.name(),
+        node: inspector.own_node_name(),
         deliveries,
         reason,
     };

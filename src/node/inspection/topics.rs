@@ -59,7 +59,7 @@ pub(super) fn denied_publishes(broker: &Broker, subscriptions: &[String]) -> Vec
             });
         }
     });
-    denied.thin_sort_by_key(|denied| Reverse(denied.at_ms));
+    denied.small_code_sort_by_key(|denied| Reverse(denied.at_ms));
     denied.truncate(SHOWN_DENIED_PUBLISHES_MAX);
     denied
 }

@@ -83,7 +83,7 @@ impl Cookies {
     }
 
     /// Takes the cookies that a member has given for the invitation with this identifier.
-    pub(super) fn take_invited(&self, id: String, lines: Vec<String>) -> Result<(), String> {
+    pub(super) fn adopt_from_invitation(&self, id: String, lines: Vec<String>) -> Result<(), String> {
         let (dir, list) = self.stored.as_ref().ok_or("it has a cookie of the operator")?;
         let dir = dir.upgrade().ok_or("it has stopped")?;
         self.replace(&dir, &mut list.lock(), CookieList::new(lines)?)?;

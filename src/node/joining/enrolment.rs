@@ -39,7 +39,9 @@ impl UnredeemedInvitation {
     /// Asks until a member decides, and then takes the cookies.
     pub async fn redeem(self, cookies: Arc<Cookies>) {
         let taken = match redeem(&self.0, &self.1, Duration::MAX).await {
-            Ok(welcome) => blocking(move || cookies.take_invited(self.0.id(), welcome.cookies)).await,
+            Ok(welcome) => {
+                blocking(move || cookies.adopt_from_invitation(self.0.id(), welcome.cookies)).await
+            }
             Err(error) => Err(error.to_string()),
         };
         if let Err(error) = taken {
@@ -59,7 +61,7 @@ struct EnrolmentFiles {
 
 /// Makes or joins a cluster, if the settings ask for that and it is not done yet. Puts the stored names into `config`.
 pub(in crate::node) async fn enrol(config: &mut Config) -> Result<EnrolmentOutcome, StartError> {
-    let Some(path) = config.data_dir.clone().filter(|_| config.stores_membership()) else {
+    let Some(path) = config.data_dir.clone().filter(|_| config.stores_name_and_cookie()) else {
         return Ok(EnrolmentOutcome::default());
     };
     let mut found = blocking(move || EnrolmentFiles::open(&path)).await?;
@@ -70,7 +72,7 @@ pub(in crate::node) async fn enrol(config: &mut Config) -> Result<EnrolmentOutco
     if !found.is_complete(config) {
         found.make_cluster(config).await?;
     }
-    found.membership.iter().for_each(|stored| config.take_names(stored));
+    found.membership.iter().for_each(|stored| config.adopt_stored_names(stored));
     let needs_seed = has_joined || found.identity.is_none_or(|it| it.peers.is_empty() && !it.is_last);
     Ok(EnrolmentOutcome {
         cookies: found.cookies.filter(|_| config.cookies.is_empty()),

@@ -60,13 +60,13 @@ impl Inviter {
         let guesses = Mutex::new(ExpiringMap::new(TRACKED_GUESSING_ADDRESSES_MAX, WhenFull::ReplaceEarliest));
         let inviter =
             Arc::new(Inviter { broker, cluster, configuration, cookies, pending: Mutex::default(), guesses });
-        inviter.cluster.transport.honour_invitations_by(Arc::<Inviter>::downgrade(&inviter));
+        inviter.cluster.transport.set_invitation_handler(Arc::<Inviter>::downgrade(&inviter));
         inviter
     }
 
     /// Makes an invitation on all nodes.
     pub async fn invite(&self, request: InvitationRequest) -> Result<NewInvitationView, String> {
-        self.cookie_lines().await.map_err(|refusal| match refusal {
+        self.answer_with_cookies().await.map_err(|refusal| match refusal {
             JoinRefusal::Busy => "the cookie is being changed: try again in a moment",
             _ => "this node has no cookie as text to pass on: start it with --new-cluster, or with a file from `rumormq cookie`",
         })?;
@@ -82,7 +82,7 @@ impl Inviter {
         let record = InvitationRecord { secret: invitation.key(), nodes, expires_ms, is_revoked: false };
         let absent = self.cluster.requests.absent_members();
         if !absent.is_empty() {
-            self.broker.tables.write_uninformed(
+            self.broker.tables.write_missed_invitation_row(
                 &id,
                 absent.iter().map(ToString::to_string).collect(),
                 expires_ms,
@@ -120,7 +120,7 @@ impl Inviter {
 
     pub(super) async fn revoke_all(&self) {
         self.broker.tables.invitations().keys().for_each(|id| _ = self.revoke(id));
-        self.settle().await;
+        self.wait_stored_and_replicated().await;
     }
 
     /// Returns the claims on an invitation that this node knows.
@@ -142,7 +142,7 @@ impl Inviter {
         let mut addresses = vec![transport.locator.advertised().cluster];
         let own = transport.locator.book().own().to_vec();
         let mut peers = transport.known_peers();
-        peers.thin_sort_by_key(|it| !live.contains(&it.name));
+        peers.small_code_sort_by_key(|it| !live.contains(&it.name));
         let own = own.iter().take(INVITATION_ADDRESSES_MAX / 2).map(ToString::to_string);
         for address in own.chain(peers.into_iter().map(|it| it.address)) {
             if addresses.len() < INVITATION_ADDRESSES_MAX && !addresses.contains(&address) {
@@ -177,18 +177,18 @@ impl Inviter {
         let claim = digest(format!("{} {}", request.node, request.nonce).as_bytes());
         let _pending = self.note_pending(id, &claim);
         let (claims, silent) = self.claims_of_all(id).await?;
-        let cookies = self.cookie_lines().await?;
+        let cookies = self.answer_with_cookies().await?;
         let record = self.broker.tables.invitation(id).ok_or(JoinRefusal::Expired)?;
         claims.judge(&claim, &record, clock::cluster_ms())?;
-        self.rule_out_revocation(id, &silent)?;
+        self.refuse_if_possibly_revoked(id, &silent)?;
         self.broker.tables.use_invitation(id, &claim, request.node.to_string(), record.expires_ms);
-        self.settle().await;
+        self.wait_stored_and_replicated().await;
         Ok(cookies)
     }
 
     /// Refuses an invitation that one of these silent members may have revoked: it knows the invitation, and may have run on
     /// after the last contact.
-    fn rule_out_revocation(&self, id: &str, silent: &[NodeName]) -> Result<(), JoinRefusal> {
+    fn refuse_if_possibly_revoked(&self, id: &str, silent: &[NodeName]) -> Result<(), JoinRefusal> {
         let may_have_revoked = |it: &&NodeName| {
             self.broker.tables.may_know_invitation(it.as_str(), id)
                 && !self.cluster.sets.has_seen_end_of(it, clock::now())
@@ -226,7 +226,7 @@ impl Inviter {
         Ok((claims, silent))
     }
 
-    async fn cookie_lines(&self) -> JoinAnswer {
+    async fn answer_with_cookies(&self) -> JoinAnswer {
         let (cookies, in_force) = (self.cookies.clone(), self.configuration.in_force());
         blocking(move || match cookies.are_changing() {
             true => Err(JoinRefusal::Busy),
@@ -235,7 +235,7 @@ impl Inviter {
         .await
     }
 
-    async fn settle(&self) {
+    async fn wait_stored_and_replicated(&self) {
         let spread = tokio::time::timeout(INVITATION_REPLICATION_TIMEOUT, self.cluster.sets.spread_access());
         let _ = tokio::join!(self.broker.storage.stored(INVITATION_REPLICATION_TIMEOUT), spread);
     }

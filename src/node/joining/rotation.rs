@@ -32,10 +32,11 @@ impl CookieRotationCoordinator {
     /// Changes the cookie. With `force`, running nodes that cannot take part are locked out like those that are down.
     pub async fn run(&self, inviter: &Inviter, force: bool) -> Result<RotatedCookieView, String> {
         let _running = self.running.try_lock().map_err(|_| "the cookie is being changed already")?;
-        let (able, mut unable) = self.ask(&CookieRotationStep::Check, &[], |_| true).await;
+        let (able, mut unable) =
+            self.request_step_from_nodes(&CookieRotationStep::Check, &[], |_| true).await;
         let live = self.cluster.sets.live_names();
         unable.retain(|node, _| live.iter().any(|it| it.as_str() == node));
-        if unable.contains_key(&self.name()) || !unable.is_empty() && !force {
+        if unable.contains_key(&self.local_node_name()) || !unable.is_empty() && !force {
             return Err(format!(
                 "nothing has changed, because running nodes cannot take a new cookie ({}): start them with --invite-file in \
                  place of their cookie, or lock them out with --force on another node",
@@ -48,10 +49,10 @@ impl CookieRotationCoordinator {
         let (new, mut in_use) = (digest(cookie.as_bytes()), Vec::from_iter(able.values().cloned()));
         in_use.dedup();
         let nodes = Vec::from_iter(able.into_keys());
-        self.complete(CookieRotationStep::Accept { cookie, in_use }, &nodes).await?;
-        self.complete(CookieRotationStep::Use(new.clone()), &nodes).await?;
+        self.complete_step_on_nodes(CookieRotationStep::Accept { cookie, in_use }, &nodes).await?;
+        self.complete_step_on_nodes(CookieRotationStep::Use(new.clone()), &nodes).await?;
         tokio::time::sleep(OLD_COOKIE_IN_FLIGHT_WAIT).await;
-        self.complete(CookieRotationStep::DropOthers(new), &nodes).await?;
+        self.complete_step_on_nodes(CookieRotationStep::DropOthers(new), &nodes).await?;
         // The nodes end their other links meanwhile. Until then, a node that is locked out can make invitations.
         tokio::time::sleep(2 * OLD_COOKIE_IN_FLIGHT_WAIT).await;
         inviter.revoke_all().await;
@@ -65,10 +66,11 @@ impl CookieRotationCoordinator {
     }
 
     /// Has all these nodes take a step.
-    async fn complete(&self, step: CookieRotationStep, nodes: &[String]) -> Result<(), String> {
+    async fn complete_step_on_nodes(&self, step: CookieRotationStep, nodes: &[String]) -> Result<(), String> {
         let mut open = BTreeMap::from_iter(nodes.iter().map(|it| (it.clone(), "it has stopped".to_owned())));
         for _ in 0..COOKIE_ROTATION_STEP_ATTEMPTS {
-            let (done, failed) = self.ask(&step, nodes, |node| open.contains_key(node)).await;
+            let (done, failed) =
+                self.request_step_from_nodes(&step, nodes, |node| open.contains_key(node)).await;
             open.retain(|node, _| !done.contains_key(node));
             open.extend(failed);
             if open.is_empty() {
@@ -82,13 +84,13 @@ impl CookieRotationCoordinator {
     }
 
     /// Asks this node and some others. Returns the digests of those that have taken the step, and the reasons of the rest.
-    async fn ask(
+    async fn request_step_from_nodes(
         &self,
         step: &CookieRotationStep,
         nodes: &[String],
         is_asked: impl Fn(&str) -> bool + Sync,
     ) -> (BTreeMap<String, String>, BTreeMap<String, String>) {
-        let (cookies, step, by) = (self.cookies.clone(), step.clone(), self.name());
+        let (cookies, step, by) = (self.cookies.clone(), step.clone(), self.local_node_name());
         let keeps = matches!(step, CookieRotationStep::DropOthers(_)).then(|| nodes.to_vec());
         let question = ChangeCookie { step: step.clone(), by: by.clone(), keeps: keeps.clone() };
         let own = blocking(move || cookies.take_step(&step, &by, keeps)).await;
@@ -97,7 +99,7 @@ impl CookieRotationCoordinator {
             .into_iter()
             .map(|(node, answer)| (node.to_string(), answer.map_err(|why| why.to_string())));
         let (mut done, mut failed) = (BTreeMap::new(), BTreeMap::new());
-        for (node, answer) in others.chain([(self.name(), Ok(own))]) {
+        for (node, answer) in others.chain([(self.local_node_name(), Ok(own))]) {
             match answer.flatten() {
                 Ok(in_use) => done.insert(node, in_use),
                 Err(reason) => failed.insert(node, reason),
@@ -106,7 +108,7 @@ impl CookieRotationCoordinator {
         (done, failed)
     }
 
-    fn name(&self) -> String {
+    fn local_node_name(&self) -> String {
         self.cluster.context.name_of_node().to_string()
     }
 }

@@ -44,7 +44,7 @@ pub(in crate::node) fn stalls(
     patience: Duration,
     now: Instant,
 ) -> BTreeMap<String, String> {
-    let cause = |name| cluster.context.peer(name)?.stall(patience, now);
+    let cause = |name| cluster.context.peer(name)?.forward_stall_reason(patience, now);
     live.keys().filter_map(|name| Some((name.to_string(), cause(name)?.label().to_owned()))).collect_map()
 }
 
@@ -60,7 +60,7 @@ pub(in crate::node) fn path_views(paths: &MemberPaths) -> impl Iterator<Item = P
 /// Returns this node's links, sorted by their other end.
 pub(in crate::node) fn links(cluster: &Cluster) -> Vec<LinkView> {
     let mut links = cluster.context.link_statuses();
-    links.thin_sort_by(|one, other| one.peer.cmp(&other.peer));
+    links.small_code_sort_by(|one, other| one.peer.cmp(&other.peer));
     let views = links.into_iter().map(|link| LinkView {
         from: cluster.context.name_of_node().to_string(),
         to: link.peer.name.to_string(),

@@ -60,7 +60,7 @@ impl MetricsPage {
         self.gauge("unseen_losses", help, unseen_losses as f64);
     }
 
-    pub fn tracer(&mut self, tracer: &Tracer) {
+    pub fn add_tracer_metrics(&mut self, tracer: &Tracer) {
         self.gauge("traces", "Traces of clients and topics that are running.", tracer.len() as f64);
         let help = "Events left out of traces because they came faster than they were read.";
         self.counter("trace_events_lost_total", help, tracer.lost());

@@ -5,7 +5,7 @@ use crate::cluster::ClusterStatus;
 use crate::cluster::sets::ROUTES_SET;
 
 impl MetricsPage {
-    pub fn convergence(&mut self, snapshot: &ClusterStatus) {
+    pub fn add_convergence_metrics(&mut self, snapshot: &ClusterStatus) {
         let own = snapshot.heads.iter().find(|(set, _)| *set == ROUTES_SET).map(|(_, head)| *head);
         let own = own.unwrap_or_default();
         let lanes: Vec<_> = snapshot

@@ -11,7 +11,7 @@ impl MetricsPage {
         self.gauge(
             "shared_unconsumed",
             "Unacknowledged messages of this node for shared subscriptions on other nodes.",
-            cluster.shared.unacknowledged_shares() as f64,
+            cluster.shared.unacknowledged_message_count() as f64,
         );
         let peers = cluster.context.peers();
         let by_peer = |value: fn(&Peer) -> u64| -> Vec<(Vec<&str>, u64)> {
@@ -70,7 +70,7 @@ impl MetricsPage {
         self.gauge(
             "forward_buffered_bytes",
             "Bytes in the forward buffers for all peers together. It is accurate to 128 KiB for each buffer.",
-            cluster.streams.forward_bytes() as f64,
+            cluster.streams.buffered_forward_bytes() as f64,
         );
         self.counters(
             "relay_dropped_total",

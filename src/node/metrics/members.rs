@@ -87,7 +87,7 @@ impl MetricsPage {
     }
 
     pub fn gossip(&mut self, cluster: &Cluster) {
-        cluster.transport.with_membership(|counters| {
+        cluster.transport.with_gossip_counters(|counters| {
             self.sizes(
                 "gossip_packet_bytes",
                 "Sizes of gossip datagrams.",

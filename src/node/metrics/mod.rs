@@ -45,7 +45,7 @@ pub(super) fn render_prometheus_metrics(
     let mut page = MetricsPage::default();
     let now = clock::now();
     let snapshot = cluster.sets.status(now);
-    page.convergence(&snapshot);
+    page.add_convergence_metrics(&snapshot);
     page.members(&snapshot, cluster.sets.missing_members().len());
     page.mesh(&links(cluster), &paths(cluster, &snapshot));
     page.bottleneck(cluster.context.bottleneck(now).is_some());
@@ -66,9 +66,9 @@ pub(super) fn render_prometheus_metrics(
     page.clock_skews(cluster);
     page.gauge("trie_filters", "Filters in the topic trie.", broker.router.filter_count() as f64);
     page.broker(&broker.census.take());
-    page.counter("retained_corrections_total", "Retained messages, or their removals, sent to subscribers that had missed them or had got an older one last.", broker.delivery.corrections_sent());
+    page.counter("retained_corrections_total", "Retained messages, or their removals, sent to subscribers that had missed them or had got an older one last.", broker.delivery.retained_resend_count());
     page.backlogs(&broker.context.blocks, cluster.sets.shown_losses().unseen.messages);
-    page.tracer(&broker.context.tracer);
+    page.add_tracer_metrics(&broker.context.tracer);
     page.certificates(&tls_files.lock(), clock::wall());
     #[cfg(target_os = "linux")]
     page.0.extend(process::collect_process_metrics());

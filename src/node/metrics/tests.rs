@@ -80,7 +80,7 @@ fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms()
         while !scraper.is_finished() {
             let began = Instant::now();
             assert_eq!(broker.router.matching_filters(topic).len(), 1);
-            let _ = cluster.sets.incarnations_by_presence([]);
+            let _ = cluster.sets.live_and_down_incarnations([]);
             stalls.push(began.elapsed());
         }
         scrapes = scraper.join().expect("no panic");

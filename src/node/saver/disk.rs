@@ -59,7 +59,7 @@ impl DiskWriter {
     }
 
     /// Returns whether a sync has work even if nothing was written.
-    pub fn has_upkeep(&self) -> bool {
+    pub fn needs_maintenance_sync(&self) -> bool {
         self.is_short || self.state.wants_tidy()
     }
 
@@ -93,12 +93,13 @@ impl DiskWriter {
         has_worked: bool,
     ) -> bool {
         let blocks = &self.broker.context.blocks;
-        let volume = free.and_then(|free| blocks.volume(Some(free)));
+        let volume = free.and_then(|free| blocks.measure_disk_space(Some(free)));
         if let Some(volume) = volume.filter(|_| self.follows_volume) {
             blocks.raise_disk_budget(usize::try_from(volume.capacity() / 2).unwrap_or(usize::MAX));
         }
-        let is_short = volume
-            .is_some_and(|it| it.is_short(blocks.usage().disk, self.broker.histories.evictable_bytes()));
+        let is_short = volume.is_some_and(|it| {
+            it.is_low_on_space(blocks.usage().disk, self.broker.histories.evictable_bytes())
+        });
         self.broker.storage.note_short_of_space(is_short);
         let was_short = std::mem::replace(&mut self.is_short, is_short);
         if was_short && !is_short {
@@ -134,7 +135,7 @@ impl DiskWriter {
     }
 
     /// Writes and syncs the remaining changes. No job may run.
-    pub async fn write_last(self) {
+    pub async fn write_and_sync_remaining(self) {
         let DiskWriter { state, changes, .. } = self;
         if blocking(move || state.write(&changes).or_else(|_| state.write_into_reserve(&changes)))
             .await
@@ -174,7 +175,7 @@ fn run(state: &StateFile, job: DiskJob, changes: StoreChanges) -> DiskJobResult 
         let _ = state.tidy();
     }
     let result = match result {
-        Ok(()) => Ok(changes.put_blocks().collect()),
+        Ok(()) => Ok(changes.added_block_ids().collect()),
         Err(error) => Err((error, changes)),
     };
     DiskJobResult { job, result, free: state.free_bytes() }

@@ -92,7 +92,7 @@ impl PersistenceDriver {
             cluster,
         };
         driver.tick_at = driver.next_tick(clock::now());
-        driver.show_states();
+        driver.report_disk_and_keeper_state();
         driver
     }
 
@@ -116,26 +116,26 @@ impl PersistenceDriver {
                 request = requests.recv() => match request {
                     Some(PersistenceRequest::Flush(done)) => {
                         self.save_all().await;
-                        self.flushes.push(self.saver.collected(), vec![done]);
+                        self.flushes.push(self.saver.last_batch_number(), vec![done]);
                     }
                     Some(PersistenceRequest::ReplicateAll(done)) => {
                         if std::mem::replace(&mut self.scope, ReplicaScope::Sessions) != ReplicaScope::Sessions {
-                            self.end_replicating();
+                            self.end_current_replica();
                             self.cluster.replicas.begin_replica_anew();
                         }
                         let _ = done.send(());
                     }
                     Some(PersistenceRequest::EndReplica(done)) => {
-                        self.stop_replicating();
+                        self.end_replication_permanently();
                         let _ = done.send(());
                     }
                     Some(PersistenceRequest::End { keeps_state }) => return self.end(keeps_state).await,
                     None => return,
                 },
-                Some(done) = async { disk?.finished().await } => self.handle_done(done),
+                Some(done) = async { disk?.finished().await } => self.handle_disk_job_result(done),
                 () = answered => {}
                 () = self.broker.storage.gate.changed() => {}
-                () = self.activity.active(), if self.is_asleep => {}
+                () = self.activity.wait_until_active(), if self.is_asleep => {}
                 () = &mut timer => {}
             }
         }
@@ -143,10 +143,10 @@ impl PersistenceDriver {
 
     /// Does all that is due. Returns when to call again, unless something happens before.
     async fn step(&mut self, now: Instant) -> Instant {
-        self.read_answer(now);
+        self.read_keeper_answer(now);
         let gate = &self.broker.storage.gate;
-        let turns_due = gate.poll_turns(self.keeper_round_trip, now);
-        self.saver.promise = gate.promise();
+        let turns_due = gate.poll_unsaved_bursts(self.keeper_round_trip, now);
+        self.saver.promise = gate.required_durability();
         let is_tick = now >= self.tick_at;
         if is_tick {
             if self.is_asleep && self.broker.storage.unsaved() > 0 && !self.activity.is_active() {
@@ -155,7 +155,7 @@ impl PersistenceDriver {
             self.activity.begin_round();
         }
         let is_wanted = (is_tick || self.saver.has_room())
-            && (gate.take_wants_batch()
+            && (gate.take_save_request()
                 || self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::wants_batch));
         if is_tick || is_wanted {
             self.save().await;
@@ -166,11 +166,11 @@ impl PersistenceDriver {
             self.cluster.context.work.note(LongWorkKind::Replica, uncopied, now);
             self.request_sync();
         }
-        let replica_due = self.send_pieces(now);
+        let replica_due = self.send_replica_pieces(now);
         while let Some((job, disk)) = self.saver.poll_disk(now).zip(self.disk.as_mut()) {
             disk.start(job);
         }
-        self.release();
+        self.release_batch_waiters();
         if self.is_asleep && (self.activity.is_active() || self.has_work()) {
             (self.tick_at, self.is_asleep) = (self.tick_at.min(self.next_tick(now)), false);
         }
@@ -180,7 +180,7 @@ impl PersistenceDriver {
     /// Returns whether the next tick has work, even without activity.
     fn has_work(&self) -> bool {
         !self.saver.is_idle()
-            || self.disk.as_ref().is_some_and(DiskWriter::has_upkeep)
+            || self.disk.as_ref().is_some_and(DiskWriter::needs_maintenance_sync)
             || self.broker.storage.unsaved() > 0
     }
 
@@ -193,7 +193,7 @@ impl PersistenceDriver {
 
     /// Collects a batch with all new messages.
     async fn save_all(&mut self) {
-        self.broker.storage.gate.want_messages();
+        self.broker.storage.gate.request_message_save();
         self.save().await;
     }
 
@@ -201,8 +201,8 @@ impl PersistenceDriver {
     async fn save(&mut self) {
         let (before, clocks) = (self.clocks, InstantWallConverter::read());
         self.clocks = clocks;
-        let step = Duration::from_millis(before.to_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
-        if step > WALL_CLOCK_JUMP_TOLERANCE && self.broker.storage.notes_unsaved() {
+        let step = Duration::from_millis(before.to_future_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
+        if step > WALL_CLOCK_JUMP_TOLERANCE && self.broker.storage.tracks_unsaved_changes() {
             tracing::info!(?step, "the clock was set, so all stored times are written again");
             self.write_all();
         }
@@ -215,14 +215,16 @@ impl PersistenceDriver {
         self.keeper_round_trip = delay.round_trip;
         if let Some(replica) = &mut self.saver.replica {
             replica.handle_network(delay.is_thin, !delay.queue.is_zero());
-            replica.is_slow = delay.may_be_thin() || replica.is_slow && !replica.state().is_complete();
+            replica.is_slow =
+                delay.may_have_low_bandwidth() || replica.is_slow && !replica.state().is_complete();
         }
-        if !self.broker.storage.notes_unsaved() {
+        if !self.broker.storage.tracks_unsaved_changes() {
             return; // There is neither a disk nor a keeper, nor was there ever one.
         }
         let (mut nothing, mut changes) = (ReplicaFullSync::default(), StoreChanges::default());
-        self.broker.storage.bundle_sleepers(&mut changes).await;
-        let with_full_sync = self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::may_fill);
+        self.broker.storage.bundle_offline_messages(&mut changes).await;
+        let with_full_sync =
+            self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::may_send_more_initial_state);
         let full_sync =
             self.replica.as_mut().filter(|_| with_full_sync).map_or(&mut nothing, |(_, full_sync)| full_sync);
         let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
@@ -231,7 +233,7 @@ impl PersistenceDriver {
 
     /// Writes the whole state to the disk again, and begins the replica anew.
     fn write_all(&mut self) {
-        self.end_replicating();
+        self.end_current_replica();
         self.cluster.replicas.begin_replica_anew();
         let mut rest = self
             .disk
@@ -276,30 +278,30 @@ impl PersistenceDriver {
     }
 
     fn request_sync(&mut self) {
-        let batch = self.saver.collected();
+        let batch = self.saver.last_batch_number();
         if let Some((queue, disk)) = self.saver.disk.as_mut().zip(self.disk.as_ref()) {
-            queue.request_sync(batch, disk.has_upkeep());
+            queue.request_sync(batch, disk.needs_maintenance_sync());
         }
     }
 
-    fn handle_done(&mut self, done: DiskJobResult) {
+    fn handle_disk_job_result(&mut self, done: DiskJobResult) {
         if let Some((queue, disk)) = self.saver.disk.as_mut().zip(self.disk.as_mut()) {
             let job = done.job;
             let has_succeeded = disk.handle_done(done, queue.works());
             queue.handle_done(job, has_succeeded, clock::now());
         }
-        self.show_states();
+        self.report_disk_and_keeper_state();
     }
 
     /// Tells those that have waited for batches.
-    fn release(&mut self) {
+    fn release_batch_waiters(&mut self) {
         let (progress, storage) = (self.saver.poll_progress(), &self.broker.storage);
-        storage.gate.note_safe(progress.safe);
+        storage.gate.note_batch_durable(progress.safe);
         if let Some(origins) = self.origins.take_through(progress.written) {
             storage.release_waiting(origins);
         }
         match self.waiting.take_through(progress.safe) {
-            Some(waiting) if self.saver.fails_clients() => storage.give_up_waiting(waiting),
+            Some(waiting) if self.saver.has_no_working_storage() => storage.disconnect_batch_waiters(waiting),
             Some(mut waiting) => {
                 while let Some(share) = waiting.split_off() {
                     let broker = self.broker.clone();
@@ -330,41 +332,41 @@ impl PersistenceDriver {
         if self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::is_overflown) {
             self.cluster.replicas.begin_replica_anew();
         }
-        match self.cluster.replicas.keeper(self.scope) {
-            None => self.end_replicating(),
+        match self.cluster.replicas.check_or_choose_keeper(self.scope) {
+            None => self.end_current_replica(),
             Some(OwnKeeperState::Working) if self.replica.is_some() => {}
             Some(OwnKeeperState::Silent) => {
                 self.saver.replica.iter_mut().for_each(ReplicaSendWindow::handle_silence)
             }
             Some(OwnKeeperState::New | OwnKeeperState::Working) => {
-                self.end_replicating();
+                self.end_current_replica();
                 if let Some(target) = self.cluster.replicas.target() {
                     self.replica = Some((target, self.broker.storage.begin_full_sync(self.scope)));
                     self.saver.handle_new_keeper(now);
                 }
             }
         }
-        self.show_states();
+        self.report_disk_and_keeper_state();
     }
 
-    fn read_answer(&mut self, now: Instant) {
+    fn read_keeper_answer(&mut self, now: Instant) {
         let Some(((target, _), window)) = self.replica.as_mut().zip(self.saver.replica.as_mut()) else {
             return;
         };
         let replicas = &self.cluster.replicas;
         match target.answer() {
-            ReplicaAnswer::Refused => self.end_replicating(),
+            ReplicaAnswer::Refused => self.end_current_replica(),
             ReplicaAnswer::Pieces(pieces) if window.is_busy() => {
-                let may_await = self.scope == ReplicaScope::Sessions && !replicas.is_keeper_far();
+                let may_await = self.scope == ReplicaScope::Sessions && !replicas.is_keeper_in_other_site();
                 window.handle_ack(pieces, replicas.keeper_lacks_blocks(), may_await, now);
-                self.show_states();
+                self.report_disk_and_keeper_state();
             }
             ReplicaAnswer::Pieces(_) => {}
         }
     }
 
     /// Sends the keeper what it is to get now. Returns when to call again, unless the keeper answers before.
-    fn send_pieces(&mut self, now: Instant) -> Option<Instant> {
+    fn send_replica_pieces(&mut self, now: Instant) -> Option<Instant> {
         let (target, _) = self.replica.as_ref()?;
         let window = self.saver.replica.as_mut()?;
         let mut due = None;
@@ -381,25 +383,25 @@ impl PersistenceDriver {
                 _ => Some(wakeups::next_aligned_tick(now, DATA_DIR_SYNC_EVERY)),
             };
         }
-        self.show_states();
+        self.report_disk_and_keeper_state();
         due
     }
 
     /// Ends the replica. Clients do not wait for it any more.
-    fn end_replicating(&mut self) {
+    fn end_current_replica(&mut self) {
         (self.replica, self.saver.replica) = (None, None);
-        self.show_states();
+        self.report_disk_and_keeper_state();
     }
 
     /// Ends the replica for good. Origins keep the forwards that it does not have.
-    fn stop_replicating(&mut self) {
+    fn end_replication_permanently(&mut self) {
         self.has_ended = true;
         self.cluster.streams.hold();
-        self.end_replicating();
+        self.end_current_replica();
     }
 
     /// Tells the broker and the cluster what follows from the states of disk and keeper.
-    fn show_states(&mut self) {
+    fn report_disk_and_keeper_state(&mut self) {
         let disk = self.saver.disk.as_ref().map(|disk| disk.state());
         let keeper = self.saver.replica.as_ref().map(ReplicaSendWindow::state);
         let (former_disk, former) = std::mem::replace(&mut self.shown, (disk, keeper));
@@ -418,32 +420,32 @@ impl PersistenceDriver {
             let is_awaited = keeper.is_some_and(ReplicaSyncState::is_awaited);
             if former.is_some_and(ReplicaSyncState::is_awaited) && !is_awaited && !self.has_ended {
                 // The keeper may continue the sessions in its replica, so these are ready for a merge.
-                self.broker.sessions.expect_stale_sessions();
+                self.broker.sessions.start_all_merge_logs();
             }
             self.broker.storage.wait_for_replica(is_awaited);
             if keeper.is_some_and(ReplicaSyncState::is_complete) {
-                self.cluster.replicas.name_keeper(self.scope);
+                self.cluster.replicas.announce_replica_complete(self.scope);
             }
             if is_silent {
-                self.broker.storage.gate.wake_writer(); // The next batch looks for another keeper.
+                self.broker.storage.gate.request_save_now(); // The next batch looks for another keeper.
             }
         }
         self.cluster
             .replicas
-            .note_whole(self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::is_whole));
+            .set_own_replica_complete(self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::is_whole));
     }
 
     /// Writes the last changes or deletes the state.
     async fn end(mut self, keeps_state: bool) {
-        self.stop_replicating();
+        self.end_replication_permanently();
         if keeps_state {
-            self.broker.storage.let_qos0_wait(Duration::ZERO);
+            self.broker.storage.set_qos0_retained_save_delay(Duration::ZERO);
             self.save_all().await;
         }
         let Some(mut disk) = self.disk else { return };
         while let Some(done) = disk.finished().await {
             disk.handle_done(done, true);
         }
-        if keeps_state { disk.write_last().await } else { disk.delete().await }
+        if keeps_state { disk.write_and_sync_remaining().await } else { disk.delete().await }
     }
 }

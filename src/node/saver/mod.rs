@@ -90,7 +90,7 @@ impl PersistenceHandle {
             }
         };
         if fsync == Some(Fsync::Always) {
-            broker.storage.gate.wait_for_disk();
+            broker.storage.gate.require_disk_sync();
         }
         let (requests, asked) = mpsc::unbounded_channel();
         Ok(PersistenceHandle {
@@ -105,7 +105,9 @@ impl PersistenceHandle {
         let mut patience = ProgressDeadline::new(deadline, REPLICA_STALL_TIMEOUT);
         loop {
             self.ask(PersistenceRequest::Flush).await;
-            if cluster.replicas.is_whole() || !patience.lasts(cluster.context.work_left(), clock::now()) {
+            if cluster.replicas.is_whole()
+                || !patience.lasts(cluster.context.session_work_left_by_node(), clock::now())
+            {
                 return;
             }
             tokio::time::sleep(KEEPER_SEARCH_EVERY).await;
@@ -113,7 +115,7 @@ impl PersistenceHandle {
     }
 
     /// Lets the keeper have all that the node answers for, and not only the wills.
-    pub(super) async fn replicate_all(&self) {
+    pub(super) async fn enable_full_replication(&self) {
         self.ask(PersistenceRequest::ReplicateAll).await;
     }
 
@@ -160,7 +162,7 @@ async fn load(
             clock::with_earlier_cluster_time(skipped, || to.restore(&state, || configuration.update(None)))?;
         for damage in state.damage() {
             tracing::error!(%damage, "the data directory is damaged, and the node goes on without what was hit: check the disk");
-            to.context.blocks.note_exit(
+            to.context.blocks.note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Damage),
                 BacklogReceiver::Unknown,
                 || CountedPublishIds::unnamed(1),

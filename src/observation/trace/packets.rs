@@ -37,7 +37,11 @@ pub fn packet(event: Happening, client: &str, packet: &Packet<'_>, payload_max: 
             event.packet_id = Some(packet.packet_id.get());
             let filters = packet.filters.iter().map(|(filter, options)| subscription(filter, *options));
             event.filters = filters.take(TRACED_PACKET_FILTERS_MAX).collect();
-            properties(event.with_more(packet.filters.len()), &packet.properties, payload_max)
+            properties(
+                event.with_filter_total_if_truncated(packet.filters.len()),
+                &packet.properties,
+                payload_max,
+            )
         }
         Packet::Unsubscribe(packet) => {
             event.packet_id = Some(packet.packet_id.get());
@@ -47,14 +51,18 @@ pub fn packet(event: Happening, client: &str, packet: &Packet<'_>, payload_max: 
                 .take(TRACED_PACKET_FILTERS_MAX)
                 .map(|filter| truncate_event_text(filter))
                 .collect();
-            properties(event.with_more(packet.filters.len()), &packet.properties, payload_max)
+            properties(
+                event.with_filter_total_if_truncated(packet.filters.len()),
+                &packet.properties,
+                payload_max,
+            )
         }
         Packet::SubAck(packet) | Packet::UnsubAck(packet) => {
             let ReasonCodes { packet_id, reasons, properties: set } = packet;
             event.packet_id = Some(packet_id.get());
             event.reasons =
                 reasons.iter().take(TRACED_PACKET_FILTERS_MAX).map(|reason| reason_text(*reason)).collect();
-            properties(event.with_more(reasons.len()), set, payload_max)
+            properties(event.with_filter_total_if_truncated(reasons.len()), set, payload_max)
         }
         Packet::PingReq | Packet::PingResp => event,
         Packet::Disconnect(packet) => {
@@ -89,7 +97,7 @@ pub fn message(
 
 impl TraceEvent {
     /// Adds the total number of filters if not all of them are listed.
-    fn with_more(self, filters: usize) -> TraceEvent {
+    fn with_filter_total_if_truncated(self, filters: usize) -> TraceEvent {
         if filters > TRACED_PACKET_FILTERS_MAX { self.with("filters_in_all", filters) } else { self }
     }
 }

@@ -30,7 +30,11 @@ impl OutgoingPacketTraceTap {
 
     /// Creates a tap for a connection that may be open already. `aliases` has the topics of its aliases, and `waiting`
     /// is the number of bytes in its output that were queued before the trace began.
-    pub fn midway(client: &str, aliases: HashMap<u16, Box<str>>, waiting: usize) -> OutgoingPacketTraceTap {
+    pub fn for_open_connection(
+        client: &str,
+        aliases: HashMap<u16, Box<str>>,
+        waiting: usize,
+    ) -> OutgoingPacketTraceTap {
         OutgoingPacketTraceTap { client: client.into(), traces: Vec::new(), aliases, seen: waiting }
     }
 
@@ -56,7 +60,7 @@ impl OutgoingPacketTraceTap {
     }
 
     /// Notes that the last `bytes` bytes were not written and will be written again.
-    pub fn handle_put_back(&mut self, bytes: usize) {
+    pub fn handle_unwritten_bytes(&mut self, bytes: usize) {
         self.seen = bytes;
     }
 
@@ -69,7 +73,7 @@ impl OutgoingPacketTraceTap {
             let Some((frame, behind)) = rest.split_at_checked(length) else { return };
             rest = behind;
             let Ok(sent) = codec::decode(frame, version) else { return };
-            let topic = self.resolve(&sent).map(truncate_event_text);
+            let topic = self.resolve_publish_topic(&sent).map(truncate_event_text);
             self.tell(at_ms, |payload_max| {
                 let event = packet(Happening::Sent, &self.client, &sent, payload_max);
                 TraceEvent { topic: event.topic.or_else(|| topic.clone()), ..event }
@@ -78,7 +82,7 @@ impl OutgoingPacketTraceTap {
     }
 
     /// Returns the topic of a PUBLISH, also if it has only an alias.
-    fn resolve(&mut self, sent: &Packet<'_>) -> Option<&str> {
+    fn resolve_publish_topic(&mut self, sent: &Packet<'_>) -> Option<&str> {
         let Packet::Publish(publish) = sent else { return None };
         let alias = publish.properties.topic_alias?.get();
         if let Some(topic) = publish.topic.map(Topic::as_str) {

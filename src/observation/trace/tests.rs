@@ -111,7 +111,7 @@ proptest! {
         for taken in taken.into_iter().chain([usize::MAX]) {
             tap.handle_written(&wire[from..], V500, 1);
             from = from.saturating_add(taken).min(wire.len());
-            tap.handle_put_back(wire.len() - from);
+            tap.handle_unwritten_bytes(wire.len() - from);
         }
         let seen = trace.read(0, usize::MAX, now, 1).events;
         let seen: Vec<usize> = seen.iter().filter_map(|event| event.payload_size).collect();
@@ -124,7 +124,7 @@ proptest! {
     #[test]
     fn bytes_that_are_no_packets_are_skipped(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         let trace = begin(&Tracer::default(), "c", Instant::now());
-        OutgoingPacketTraceTap::midway("c", HashMap::new(), 3).handle_written(&bytes, V500, 1);
+        OutgoingPacketTraceTap::for_open_connection("c", HashMap::new(), 3).handle_written(&bytes, V500, 1);
         OutgoingPacketTraceTap::new("c", vec![trace]).handle_written(&bytes, V500, 1);
     }
 }
@@ -158,7 +158,7 @@ fn a_selector_is_either_a_client_or_a_topic() {
 #[test]
 fn a_trace_ends_with_its_time_or_when_nobody_reads_it() {
     let (tracer, now) = (Tracer::default(), Instant::now());
-    assert!(!tracer.is_on_clients() && !tracer.is_on_topics());
+    assert!(!tracer.is_tracing_clients() && !tracer.is_tracing_topics());
     let short = Order { time: Duration::from_secs(5), ..order("short", Some("c"), None) };
     let (short, begun) = tracer.begin(short, 0, now, 1).expect("room");
     assert!(begun);
@@ -166,7 +166,7 @@ fn a_trace_ends_with_its_time_or_when_nobody_reads_it() {
     let (again, begun) = tracer.begin(order("short", Some("c"), None), 0, now, 1).expect("it is there");
     assert!(!begun && Arc::ptr_eq(&short, &again));
     let (topic, _) = tracer.begin(order("topic", None, Some("t/#")), 0, now, 1).expect("room");
-    assert!(tracer.is_on_clients() && tracer.is_on_topics());
+    assert!(tracer.is_tracing_clients() && tracer.is_tracing_topics());
     assert_eq!((tracer.of_client("c").len(), tracer.of_client("d").len()), (1, 0));
     assert_eq!(tracer.of_topic(Topic::new("t/x").expect("a topic")).len(), 1);
     let after = |secs| now + Duration::from_secs(secs);
@@ -174,14 +174,14 @@ fn a_trace_ends_with_its_time_or_when_nobody_reads_it() {
     assert_eq!(tracer.len(), 2);
     short.read(0, 1, after(4), 1);
     tracer.tidy(after(5));
-    assert!(short.is_over() && !topic.is_over() && !tracer.is_on_clients());
+    assert!(short.is_over() && !topic.is_over() && !tracer.is_tracing_clients());
     short.push(1, |_| panic!("nobody wants it"));
     assert_eq!(short.read(0, usize::MAX, after(5), 1), TracePart::default(), "it holds nothing");
     topic.read(0, 1, after(14), 1);
     tracer.tidy(after(28));
     assert!(!topic.is_over(), "it was read {} s ago", 14);
     tracer.tidy(after(29));
-    assert!(topic.is_over() && tracer.is_empty() && !tracer.is_on_topics());
+    assert!(topic.is_over() && tracer.is_empty() && !tracer.is_tracing_topics());
     let (anew, _) = tracer.begin(order("topic", None, Some("t/#")), 7, now, 1).expect("room");
     let told = anew.read(7, usize::MAX, now, 1).events;
     assert!(told.len() == 1 && told[0].event == Happening::Lost && told[0].number > 7, "{told:?}");

@@ -74,13 +74,13 @@ pub struct TracePart {
 impl Tracer {
     /// Returns whether any client may be traced.
     #[inline]
-    pub fn is_on_clients(&self) -> bool {
+    pub fn is_tracing_clients(&self) -> bool {
         self.clients.load(Ordering::Relaxed)
     }
 
     /// Returns whether any topic may be traced.
     #[inline]
-    pub fn is_on_topics(&self) -> bool {
+    pub fn is_tracing_topics(&self) -> bool {
         self.topics.load(Ordering::Relaxed)
     }
 
@@ -107,22 +107,22 @@ impl Tracer {
             trace.push(now_ms, |_| lost.with("why", why));
         }
         traces.push(trace.clone());
-        self.note(&traces);
+        self.update_tracing_flags(&traces);
         Ok((trace, true))
     }
 
     /// Ends traces whose time is over or that are not read. Call this regularly.
     pub fn tidy(&self, now: Instant) {
-        if self.is_on_clients() || self.is_on_topics() {
+        if self.is_tracing_clients() || self.is_tracing_topics() {
             let mut traces = self.traces.write();
             traces.retain(|trace| {
-                let wanted = trace.is_wanted(now);
+                let wanted = trace.is_unexpired_and_read(now);
                 if !wanted {
                     trace.end();
                 }
                 wanted
             });
-            self.note(&traces);
+            self.update_tracing_flags(&traces);
         }
     }
 
@@ -155,7 +155,7 @@ impl Tracer {
         self.traces.read().iter().filter(|trace| is_it(&trace.order.selector)).cloned().collect()
     }
 
-    fn note(&self, traces: &[Arc<Trace>]) {
+    fn update_tracing_flags(&self, traces: &[Arc<Trace>]) {
         let of_clients = |trace: &Arc<Trace>| matches!(trace.order.selector, TraceSelector::Client(_));
         self.clients.store(traces.iter().any(of_clients), Ordering::Relaxed);
         self.topics.store(!traces.iter().all(of_clients), Ordering::Relaxed);
@@ -202,7 +202,7 @@ impl Trace {
         self.state.lock().queue = TraceEventQueue::new(0);
     }
 
-    fn is_wanted(&self, now: Instant) -> bool {
+    fn is_unexpired_and_read(&self, now: Instant) -> bool {
         now < self.ends_at && now.saturating_duration_since(self.state.lock().read_at) < UNREAD_TRACE_TIMEOUT
     }
 }

@@ -53,7 +53,7 @@ enum DescendantRange<'a> {
 
 impl RetainedTreeSearch {
     /// Creates a search in which a leading wildcard also matches topics that begin with $, for operators.
-    pub fn unhidden() -> RetainedTreeSearch {
+    pub fn including_dollar_topics() -> RetainedTreeSearch {
         RetainedTreeSearch { rests: None, unhidden: true }
     }
 
@@ -83,7 +83,7 @@ impl<M> RetainedTrie<M> {
         let first = match search.rests.take() {
             None => walk.visit(TREE_ROOT_NODE, 0),
             Some(rests) => {
-                rests.into_iter().for_each(|rest| walk.go_on(rest));
+                rests.into_iter().for_each(|rest| walk.resume_list(rest));
                 None
             }
         };
@@ -164,7 +164,7 @@ impl<'a, M> RetainedTrieWalk<'a, M> {
 
     fn enter(&mut self, node: NodeId, list: DescendantList, depth: usize) {
         if self.store.tree.has_edges(node) {
-            self.go_on(DescendantSearchCursor {
+            self.resume_list(DescendantSearchCursor {
                 node: self.store.place_of(node),
                 list,
                 last: TREE_ROOT_NODE,
@@ -174,8 +174,8 @@ impl<'a, M> RetainedTrieWalk<'a, M> {
     }
 
     /// Continues in a list, unless its node was removed, and all of its descendants with it.
-    fn go_on(&mut self, rest: DescendantSearchCursor) {
-        if !self.store.is_there(rest.node) {
+    fn resume_list(&mut self, rest: DescendantSearchCursor) {
+        if !self.store.is_slot_valid(rest.node) {
             return;
         }
         let (node, next) = (rest.node.node, rest.last + 1);

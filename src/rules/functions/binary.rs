@@ -28,12 +28,12 @@ pub fn base64_decode(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 fn has_option(call: &SqlFunctionCall<'_>, option: &str) -> Result<bool, RuleFailure> {
-    let given = |index| call.word(index, &["", "urlsafe", "no_padding"]);
+    let given = |index| call.keyword_argument(index, &["", "urlsafe", "no_padding"]);
     Ok([given(1)?, given(2)?].contains(&option))
 }
 
 pub fn bin2hexstr(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let prefix = if call.has(1) { call.bytes(1)? } else { Default::default() };
+    let prefix = if call.has_argument(1) { call.bytes(1)? } else { Default::default() };
     Value::of_parts([&*prefix, hex::encode_upper(call.bytes(0)?).as_bytes()])
 }
 
@@ -42,7 +42,8 @@ pub fn sqlserver_bin2hexstr(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 pub fn hexstr2bin(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let (digits, prefix) = (call.bytes(0)?, if call.has(1) { call.bytes(1)? } else { Default::default() });
+    let (digits, prefix) =
+        (call.bytes(0)?, if call.has_argument(1) { call.bytes(1)? } else { Default::default() });
     let bytes = digits.strip_prefix(&*prefix).and_then(|digits| hex::decode(digits).ok());
     bytes.map(|bytes| Value::of_bytes(&bytes)).ok_or_else(|| "it is not pairs of hexadecimal digits".into())
 }
@@ -50,7 +51,8 @@ pub fn hexstr2bin(call: &SqlFunctionCall<'_>) -> FunctionResult {
 /// Takes `(bytes, length)`, or `(bytes, start, length, type, signedness, order)` with bits counted from 1.
 pub fn subbits(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let bytes = call.bytes(0)?;
-    let (start, length) = if call.has(2) { (call.count(1)?, call.count(2)?) } else { (1, call.count(1)?) };
+    let (start, length) =
+        if call.has_argument(2) { (call.count(1)?, call.count(2)?) } else { (1, call.count(1)?) };
     let start = start.checked_sub(1).ok_or("bits count from 1, and the start is 0")?;
     let Some(left @ 1..) = (8 * bytes.len()).checked_sub(start) else { return Ok(Value::Null) };
     let length = length.min(left);
@@ -60,7 +62,7 @@ pub fn subbits(call: &SqlFunctionCall<'_>) -> FunctionResult {
         ((from..length.min(from + 8)).fold(0, |byte, at| byte << 1 | bit(at)), (length - from).min(8))
     };
     let pieces = (0..length).step_by(8).map(piece);
-    let kind = call.word(3, &["integer", "float", "bits"])?;
+    let kind = call.keyword_argument(3, &["integer", "float", "bits"])?;
     if kind == "bits" {
         return Ok(Value::of_bytes(&pieces.map(|(byte, _)| byte).collect::<Vec<_>>()));
     }
@@ -68,12 +70,13 @@ pub fn subbits(call: &SqlFunctionCall<'_>) -> FunctionResult {
         return Err("a number has 1 to 64 bits".into());
     }
     let append = |number: u64, (byte, bits): (u8, usize)| number << bits | u64::from(byte);
-    let number = if call.word(5, &["big", "little"])? == "big" {
+    let number = if call.keyword_argument(5, &["big", "little"])? == "big" {
         pieces.fold(0, append)
     } else {
         pieces.rev().fold(0, append)
     };
-    let is_negative = call.word(4, &["unsigned", "signed"])? == "signed" && number >> (length - 1) == 1;
+    let is_negative =
+        call.keyword_argument(4, &["unsigned", "signed"])? == "signed" && number >> (length - 1) == 1;
     match (kind, length) {
         ("integer", _) => Ok(Value::Int(i128::from(number) - (i128::from(is_negative) << length))),
         (_, 16) => Value::finite(f16_bits_to_f64(number)),
@@ -94,8 +97,8 @@ fn f16_bits_to_f64(bits: u64) -> f64 {
 }
 
 pub(super) fn spb_decode(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let birth = call.input.and_then(RuleInput::birth);
+    let birth = call.input.and_then(RuleInput::sparkplug_birth);
     let json = sparkplug::to_json(&call.bytes(0)?, birth.as_deref(), ROW_BYTES_MAX).map_err(RuleFailure)?;
-    let json = call.expanded(json.into())?;
+    let json = call.charge_expansion_budget(json.into())?;
     Value::parse_json(json.as_bytes().unwrap_or_default()).map_err(|error| RuleFailure(error.to_string()))
 }

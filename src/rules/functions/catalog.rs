@@ -12,28 +12,30 @@ use super::{
 use crate::rules::{ObjectFields, Value};
 
 pub const IS_NULL: SqlFunction =
-    null_accepting("is_null", 1..=1, |call| Ok(call.value(0).is_null().into())).truth();
+    null_accepting("is_null", 1..=1, |call| Ok(call.value(0).is_null().into())).returning_boolean();
 
 pub static FUNCTIONS: &[SqlFunction] = &[
     // JSON
-    null_propagating("json_decode", 1..=1, collections::json_decode).truth(),
+    null_propagating("json_decode", 1..=1, collections::json_decode).returning_boolean(),
     null_accepting("json_encode", 1..=1, |call| Ok(Value::of_bytes(&call.value(0).to_json()?))),
-    null_propagating("is_json", 1..=1, |call| Ok(Value::parse_json(&call.bytes(0)?).is_ok().into())).truth(),
+    null_propagating("is_json", 1..=1, |call| Ok(Value::parse_json(&call.bytes(0)?).is_ok().into()))
+        .returning_boolean(),
     // Arrays
-    null_propagating("nth", 2..=2, |call| element(&call.array(1)?, call.int(0)?)).truth(),
-    null_propagating("first", 1..=1, |call| element(&call.array(0)?, 1)).truth(),
-    null_propagating("last", 1..=1, |call| element(&call.array(0)?, -1)).truth(),
+    null_propagating("nth", 2..=2, |call| element(&call.array(1)?, call.int(0)?)).returning_boolean(),
+    null_propagating("first", 1..=1, |call| element(&call.array(0)?, 1)).returning_boolean(),
+    null_propagating("last", 1..=1, |call| element(&call.array(0)?, -1)).returning_boolean(),
     null_propagating("length", 1..=1, collections::length),
     null_propagating("sublist", 2..=3, collections::sublist),
-    null_propagating("contains", 2..=2, collections::contains).truth(),
-    null_propagating("is_empty", 1..=1, collections::is_empty).truth(),
+    null_propagating("contains", 2..=2, collections::contains).returning_boolean(),
+    null_propagating("is_empty", 1..=1, collections::is_empty).returning_boolean(),
     // Objects
     null_propagating("map", 1..=1, |call| to_object_fields(call.value(0)).map(Value::Object)),
     null_propagating("map_new", 0..=0, |_| Ok(ObjectFields::new().into())),
     null_accepting("map_get", 2..=3, |call| collections::get_at_path(call, &dotted_path_argument(call)?))
-        .truth(),
+        .returning_boolean(),
     null_accepting("map_put", 3..=3, |call| collections::put_at_path(call, &dotted_path_argument(call)?)),
-    null_accepting("mget", 2..=3, |call| collections::get_at_path(call, &key_list_argument(call)?)).truth(),
+    null_accepting("mget", 2..=3, |call| collections::get_at_path(call, &key_list_argument(call)?))
+        .returning_boolean(),
     null_accepting("mput", 3..=3, |call| collections::put_at_path(call, &key_list_argument(call)?)),
     null_propagating("map_keys", 1..=1, |call| {
         Ok(to_object_fields(call.value(0))?.keys().cloned().map(Value::Text).collect())
@@ -63,14 +65,14 @@ pub static FUNCTIONS: &[SqlFunction] = &[
     null_propagating("rm_prefix", 2..=2, text::rm_prefix),
     null_propagating("split", 1..=3, text::split),
     null_propagating("tokens", 2..=3, text::tokens),
-    null_propagating("regex_match", 2..=2, text::regex_match).truth(),
+    null_propagating("regex_match", 2..=2, text::regex_match).returning_boolean(),
     null_propagating("regex_extract", 2..=2, text::regex_extract),
     null_propagating("regex_replace", 3..=3, text::regex_replace),
     // Conversions
     null_propagating("str", 1..=1, |call| numbers::str(call.value(0))),
     null_propagating("str_utf8", 1..=1, numbers::str_utf8),
     null_propagating("str_utf16_le", 1..=1, numbers::str_utf16_le),
-    null_propagating("bool", 1..=1, numbers::bool).truth(),
+    null_propagating("bool", 1..=1, numbers::bool).returning_boolean(),
     null_propagating("int", 1..=1, |call| numbers::rounded(call, f64::floor)),
     null_propagating("float", 1..=2, numbers::float),
     null_propagating("float2str", 2..=2, numbers::float2str),
@@ -113,28 +115,33 @@ pub static FUNCTIONS: &[SqlFunction] = &[
     IS_NOT_NULL,
     SqlFunction { name: "is_not_null_var", ..IS_NOT_NULL },
     null_accepting("coalesce", 1..=100, |call| collections::first_present_argument(call, Value::is_null))
-        .truth(),
+        .returning_boolean(),
     null_accepting("coalesce_ne", 1..=100, |call| {
         collections::first_present_argument(call, |it| it.is_null() || *it == "".into())
     })
-    .truth(),
-    null_accepting("is_bool", 1..=1, |call| Ok(matches!(call.value(0), Value::Bool(_)).into())).truth(),
-    null_accepting("is_int", 1..=1, |call| Ok(matches!(call.value(0), Value::Int(_)).into())).truth(),
-    null_accepting("is_float", 1..=1, |call| Ok(matches!(call.value(0), Value::Float(_)).into())).truth(),
+    .returning_boolean(),
+    null_accepting("is_bool", 1..=1, |call| Ok(matches!(call.value(0), Value::Bool(_)).into()))
+        .returning_boolean(),
+    null_accepting("is_int", 1..=1, |call| Ok(matches!(call.value(0), Value::Int(_)).into()))
+        .returning_boolean(),
+    null_accepting("is_float", 1..=1, |call| Ok(matches!(call.value(0), Value::Float(_)).into()))
+        .returning_boolean(),
     null_accepting("is_num", 1..=1, |call| {
         Ok(matches!(call.value(0), Value::Int(_) | Value::Float(_)).into())
     })
-    .truth(),
+    .returning_boolean(),
     null_accepting("is_str", 1..=1, |call| {
         Ok(matches!(call.value(0), Value::Text(_) | Value::Binary(_)).into())
     })
-    .truth(),
-    null_accepting("is_array", 1..=1, |call| Ok(matches!(call.value(0), Value::Array(_)).into())).truth(),
-    null_accepting("is_map", 1..=1, |call| Ok(matches!(call.value(0), Value::Object(_)).into())).truth(),
+    .returning_boolean(),
+    null_accepting("is_array", 1..=1, |call| Ok(matches!(call.value(0), Value::Array(_)).into()))
+        .returning_boolean(),
+    null_accepting("is_map", 1..=1, |call| Ok(matches!(call.value(0), Value::Object(_)).into()))
+        .returning_boolean(),
     // Times
-    null_propagating("now_timestamp", 0..=1, time::now_timestamp).varying(),
-    null_propagating("now_rfc3339", 0..=1, time::now_rfc3339).varying(),
-    null_propagating("format_date", 3..=4, time::format_date).varying(),
+    null_propagating("now_timestamp", 0..=1, time::now_timestamp).non_deterministic(),
+    null_propagating("now_rfc3339", 0..=1, time::now_rfc3339).non_deterministic(),
+    null_propagating("format_date", 3..=4, time::format_date).non_deterministic(),
     null_propagating("date_to_unix_ts", 3..=4, date_parsing::date_to_unix_ts),
     null_propagating("unix_ts_to_rfc3339", 1..=2, time::unix_ts_to_rfc3339),
     null_propagating("rfc3339_to_unix_ts", 1..=2, time::rfc3339_to_unix_ts),
@@ -162,15 +169,15 @@ pub static FUNCTIONS: &[SqlFunction] = &[
     null_propagating("sha256", 1..=1, |call| hashes::sha(call, &SHA256)),
     null_propagating("hash_to_range", 3..=3, hashes::hash_to_range),
     null_propagating("map_to_range", 3..=3, hashes::map_to_range),
-    null_propagating("spb_decode", 1..=1, binary::spb_decode).varying(),
-    null_propagating("sparkplug_decode", 1..=1, binary::spb_decode).varying(),
-    null_propagating("random", 0..=0, hashes::random).varying(),
-    null_propagating("uuid_v4", 0..=0, |call| hashes::uuid_v4(call, "-")).varying(),
-    null_propagating("uuid_v4_no_hyphen", 0..=0, |call| hashes::uuid_v4(call, "")).varying(),
+    null_propagating("spb_decode", 1..=1, binary::spb_decode).non_deterministic(),
+    null_propagating("sparkplug_decode", 1..=1, binary::spb_decode).non_deterministic(),
+    null_propagating("random", 0..=0, hashes::random).non_deterministic(),
+    null_propagating("uuid_v4", 0..=0, |call| hashes::uuid_v4(call, "-")).non_deterministic(),
+    null_propagating("uuid_v4_no_hyphen", 0..=0, |call| hashes::uuid_v4(call, "")).non_deterministic(),
 ];
 
 const IS_NOT_NULL: SqlFunction =
-    null_accepting("is_not_null", 1..=1, |call| Ok((!call.value(0).is_null()).into())).truth();
+    null_accepting("is_not_null", 1..=1, |call| Ok((!call.value(0).is_null()).into())).returning_boolean();
 
 /// Returns a function that gives null if an argument is null.
 const fn null_propagating(
@@ -190,11 +197,11 @@ const fn null_accepting(
 }
 
 impl SqlFunction {
-    const fn truth(self) -> SqlFunction {
+    const fn returning_boolean(self) -> SqlFunction {
         SqlFunction { may_give_truth: true, ..self }
     }
 
-    const fn varying(self) -> SqlFunction {
+    const fn non_deterministic(self) -> SqlFunction {
         SqlFunction { varies: true, ..self }
     }
 }

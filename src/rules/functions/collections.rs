@@ -58,7 +58,7 @@ pub fn is_empty(call: &SqlFunctionCall<'_>) -> FunctionResult {
 
 /// Takes `([start,] length, array)` with elements counted from 1.
 pub fn sublist(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let (start, length) = if call.has(2) { (call.count(0)?, 1) } else { (1, 0) };
+    let (start, length) = if call.has_argument(2) { (call.count(0)?, 1) } else { (1, 0) };
     let skipped = start.checked_sub(1).ok_or("arrays count from 1, and the start is 0")?;
     Ok(call.array(length + 1)?.iter().skip(skipped).take(call.count(length)?).cloned().collect())
 }

@@ -49,7 +49,7 @@ pub fn lz4_uncompress(call: &SqlFunctionCall<'_>) -> FunctionResult {
     loop {
         io::copy(&mut decoder, &mut plain).map_err(failure)?;
         match decoder.get_ref().len() {
-            left if left == GUARD.len() => return call.expanded(Value::of_bytes(&plain.0)),
+            left if left == GUARD.len() => return call.charge_expansion_budget(Value::of_bytes(&plain.0)),
             left if left < GUARD.len() => return Err(failure(io::ErrorKind::UnexpectedEof.into())),
             _ => {}
         }
@@ -59,7 +59,7 @@ pub fn lz4_uncompress(call: &SqlFunctionCall<'_>) -> FunctionResult {
 fn read(call: &SqlFunctionCall<'_>, mut reader: impl Read) -> FunctionResult {
     let mut bytes = BoundedBuffer::default();
     io::copy(&mut reader, &mut bytes).map_err(failure)?;
-    call.expanded(Value::of_bytes(&bytes.0))
+    call.charge_expansion_budget(Value::of_bytes(&bytes.0))
 }
 
 fn failure(error: io::Error) -> RuleFailure {

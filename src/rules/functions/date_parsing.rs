@@ -23,7 +23,8 @@ const UTC_OFFSET_SPECIFIERS: [(&str, usize); 3] = [("%z", 5), ("%:z", 6), ("%::z
 
 /// Takes `(unit, [offset,] pattern, text)`. The offset counts if the text has none.
 pub fn date_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let (offset, pattern) = if call.has(3) { (offset_argument(call, 1)?.whole_seconds(), 2) } else { (0, 1) };
+    let (offset, pattern) =
+        if call.has_argument(3) { (offset_argument(call, 1)?.whole_seconds(), 2) } else { (0, 1) };
     let time = parse_date_to_unix_ns(&call.text(pattern)?, &call.text(pattern + 1)?, offset);
     Ok(Value::Int(time.ok_or("the string is not a date of this pattern")?.div_euclid(unit(call, 0)?.0)))
 }

@@ -102,7 +102,7 @@ impl SqlFunctionCall<'_> {
         self.arguments.get(index).unwrap_or(&Value::Null)
     }
 
-    fn has(&self, index: usize) -> bool {
+    fn has_argument(&self, index: usize) -> bool {
         index < self.arguments.len()
     }
 
@@ -138,14 +138,14 @@ impl SqlFunctionCall<'_> {
     }
 
     /// Returns an argument that is one of these words, or the first word if the call has fewer.
-    fn word(&self, index: usize, words: &[&'static str]) -> Result<&'static str, RuleFailure> {
-        let given = if self.has(index) { self.text(index)? } else { words[0].into() };
+    fn keyword_argument(&self, index: usize, words: &[&'static str]) -> Result<&'static str, RuleFailure> {
+        let given = if self.has_argument(index) { self.text(index)? } else { words[0].into() };
         let found = words.iter().copied().find(|word| *word == given);
         found.ok_or_else(|| RuleFailure(format!("argument {} is none of {words:?}", index + 1)))
     }
 
     /// Counts a result that can be far longer than the arguments, so that a short message cannot cause long work.
-    fn expanded(&self, result: Value) -> FunctionResult {
+    fn charge_expansion_budget(&self, result: Value) -> FunctionResult {
         let left = self.expansion_left.get().checked_sub(result.as_bytes().map_or(0, <[u8]>::len));
         self.expansion_left.set(left.unwrap_or(0));
         let too_much = || {

@@ -92,7 +92,7 @@ pub fn abs(call: &SqlFunctionCall<'_>) -> FunctionResult {
 
 pub fn float(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let number = number_of(call.value(0))?.as_float().unwrap_or_default();
-    if !call.has(1) {
+    if !call.has_argument(1) {
         return Value::finite(number);
     }
     Value::finite(

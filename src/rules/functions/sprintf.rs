@@ -17,15 +17,15 @@ pub fn sprintf(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let mut result = BoundedBuffer::default();
     while let Some(character) = reader.format.next() {
         let written = match character {
-            '~' => result.write_all(reader.sequence()?.as_bytes()),
+            '~' => result.write_all(reader.format_control_sequence()?.as_bytes()),
             _ => write!(result, "{character}"),
         };
         written.map_err(|_| RuleFailure::too_long())?;
     }
-    if call.has(reader.used + 1) {
+    if call.has_argument(reader.used + 1) {
         return Err("there are more values than the format has placeholders".into());
     }
-    call.expanded(Value::of_bytes(&result.0))
+    call.charge_expansion_budget(Value::of_bytes(&result.0))
 }
 
 struct SprintfReader<'a> {
@@ -46,22 +46,26 @@ struct FormatSpec {
 
 impl SprintfReader<'_> {
     /// Reads a control sequence after its `~`, and returns its text.
-    fn sequence(&mut self) -> Formatted {
-        let (call, layout) = (self.call, self.layout()?);
-        while self.takes('t') || self.takes('l') {}
+    fn format_control_sequence(&mut self) -> Formatted {
+        let (call, layout) = (self.call, self.read_format_spec()?);
+        while self.consume_char('t') || self.consume_char('l') {}
         let letter = self.format.next().ok_or("the format ends within a ~ sequence: write ~~ for a tilde")?;
         let precision = layout.precision;
         let text = match letter {
-            's' => return layout.text(&call.text(self.argument()?)?),
+            's' => return layout.fit_and_align(&call.text(self.next_argument_index()?)?),
             'c' => return layout.repeated(self.character()?),
             '~' => return layout.repeated('~'),
             'n' => return layout.repeated('\n'),
-            'i' => return self.argument().map(|_| String::new()),
+            'i' => return self.next_argument_index().map(|_| String::new()),
             // The width of ~p is that of a line, and JSON needs no line breaks.
-            'p' => return self.json(),
-            'w' => self.json()?,
-            'f' | 'e' | 'g' => sprintf_float(call.float(self.argument()?)?, letter, precision.unwrap_or(6))?,
-            'b' | 'B' | 'x' | 'X' | '+' | '#' => self.integer(letter, precision.unwrap_or(10))?,
+            'p' => return self.format_next_as_json(),
+            'w' => self.format_next_as_json()?,
+            'f' | 'e' | 'g' => {
+                sprintf_float(call.float(self.next_argument_index()?)?, letter, precision.unwrap_or(6))?
+            }
+            'b' | 'B' | 'x' | 'X' | '+' | '#' => {
+                self.format_next_as_integer(letter, precision.unwrap_or(10))?
+            }
             _ => return Err(RuleFailure(format!("~{letter} has no meaning: write such as ~s, ~b or ~.2f"))),
         };
         match layout.width {
@@ -70,10 +74,10 @@ impl SprintfReader<'_> {
         }
     }
 
-    fn layout(&mut self) -> Result<FormatSpec, RuleFailure> {
-        let (has_minus, width) = (self.takes('-'), self.number()?);
-        let precision = if self.takes('.') { self.number()? } else { None };
-        let fill = match self.takes('.').then(|| self.format.next()).flatten() {
+    fn read_format_spec(&mut self) -> Result<FormatSpec, RuleFailure> {
+        let (has_minus, width) = (self.consume_char('-'), self.read_number_or_star()?);
+        let precision = if self.consume_char('.') { self.read_number_or_star()? } else { None };
+        let fill = match self.consume_char('.').then(|| self.format.next()).flatten() {
             Some('*') => Some(self.character()?),
             fill => fill,
         };
@@ -90,43 +94,43 @@ impl SprintfReader<'_> {
     }
 
     /// Reads digits, or a `*` that stands for the next argument.
-    fn number(&mut self) -> Result<Option<i128>, RuleFailure> {
-        if self.takes('*') {
-            return self.call.int(self.argument()?).map(Some);
+    fn read_number_or_star(&mut self) -> Result<Option<i128>, RuleFailure> {
+        if self.consume_char('*') {
+            return self.call.int(self.next_argument_index()?).map(Some);
         }
         let digits = std::iter::from_fn(|| self.format.next_if(char::is_ascii_digit)?.to_digit(10));
         Ok(digits.map(i128::from).reduce(|number, digit| number.saturating_mul(10).saturating_add(digit)))
     }
 
-    fn takes(&mut self, character: char) -> bool {
+    fn consume_char(&mut self, character: char) -> bool {
         self.format.next_if_eq(&character).is_some()
     }
 
     /// Returns the index of the next argument.
-    fn argument(&mut self) -> Result<usize, RuleFailure> {
+    fn next_argument_index(&mut self) -> Result<usize, RuleFailure> {
         self.used += 1;
         self.call
-            .has(self.used)
+            .has_argument(self.used)
             .then_some(self.used)
             .ok_or("the format has more placeholders than there are values".into())
     }
 
     fn character(&mut self) -> Result<char, RuleFailure> {
-        let code = u32::try_from(self.call.int(self.argument()?)?).ok();
+        let code = u32::try_from(self.call.int(self.next_argument_index()?)?).ok();
         code.and_then(char::from_u32).ok_or("the number is no code of a character".into())
     }
 
-    fn json(&mut self) -> Formatted {
-        Ok(String::from_utf8_lossy(&self.call.value(self.argument()?).to_json()?).into_owned())
+    fn format_next_as_json(&mut self) -> Formatted {
+        Ok(String::from_utf8_lossy(&self.call.value(self.next_argument_index()?).to_json()?).into_owned())
     }
 
-    fn integer(&mut self, letter: char, base: usize) -> Formatted {
+    fn format_next_as_integer(&mut self, letter: char, base: usize) -> Formatted {
         if !(2..=36).contains(&base) {
             return Err("a base is 2 to 36".into());
         }
-        let number = self.call.int(self.argument()?)?;
+        let number = self.call.int(self.next_argument_index()?)?;
         let prefix = match letter {
-            'x' | 'X' => self.call.text(self.argument()?)?.into_owned(),
+            'x' | 'X' => self.call.text(self.next_argument_index()?)?.into_owned(),
             '+' | '#' => format!("{base}#"),
             _ => String::new(),
         };
@@ -146,18 +150,18 @@ impl SprintfReader<'_> {
 
 impl FormatSpec {
     /// Returns a text that is cut or filled to the precision, and then aligned.
-    fn text(&self, text: &str) -> Formatted {
-        let Some(length) = self.length()? else { return Ok(text.to_owned()) };
-        let filled = text.chars().chain(self.precision.into_iter().flat_map(|_| self.filling()));
+    fn fit_and_align(&self, text: &str) -> Formatted {
+        let Some(length) = self.text_len_limit()? else { return Ok(text.to_owned()) };
+        let filled = text.chars().chain(self.precision.into_iter().flat_map(|_| self.padding_chars()));
         Ok(self.aligned(filled.take(length).collect()))
     }
 
     fn repeated(&self, character: char) -> Formatted {
-        Ok(self.aligned(std::iter::repeat_n(character, self.length()?.unwrap_or(1)).collect()))
+        Ok(self.aligned(std::iter::repeat_n(character, self.text_len_limit()?.unwrap_or(1)).collect()))
     }
 
     /// Returns the most characters of a text.
-    fn length(&self) -> Result<Option<usize>, RuleFailure> {
+    fn text_len_limit(&self) -> Result<Option<usize>, RuleFailure> {
         match self.precision.zip(self.width) {
             Some((precision, width)) if precision > width => {
                 Err("the precision of a string is above its width".into())
@@ -168,11 +172,11 @@ impl FormatSpec {
 
     fn aligned(&self, text: String) -> String {
         let filling: String =
-            self.filling().take(self.width.unwrap_or(0).saturating_sub(text.chars().count())).collect();
+            self.padding_chars().take(self.width.unwrap_or(0).saturating_sub(text.chars().count())).collect();
         if self.is_left { text + &filling } else { filling + &text }
     }
 
-    fn filling(&self) -> impl Iterator<Item = char> {
+    fn padding_chars(&self) -> impl Iterator<Item = char> {
         std::iter::repeat(self.fill.unwrap_or(' '))
     }
 }

@@ -251,7 +251,7 @@ fn random_values_differ_by_row_and_call_and_repeat_with_the_identifier() {
     let sql = "FOREACH payload DO uuid_v4() AS a, uuid_v4() AS b, a AS c, uuid_v4_no_hyphen() AS d, random() AS r FROM 't'";
     let (statement, payload) = (Statement::parse(sql).unwrap(), json!(vec![0; 200]).to_string());
     let rows_of = |letter: RowId| {
-        let (mut ids, mut rows) = (letter.derived(), Vec::new());
+        let (mut ids, mut rows) = (letter.retry_row_ids(), Vec::new());
         let input = RuleInput::new(RuleEvent::Publish, payload.as_bytes(), &|_| Value::Null, 0);
         let mut take = |_, fields| {
             rows.push(fields);

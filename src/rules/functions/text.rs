@@ -7,8 +7,9 @@ use crate::rules::value::BoundedBuffer;
 use crate::rules::{ROW_BYTES_MAX, RuleFailure, Value};
 
 pub fn split(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let (text, separator) = (call.text(0)?, if call.has(1) { call.text(1)? } else { " ".into() });
-    let option = call.word(2, &["", "notrim", "leading", "leading_notrim", "trailing", "trailing_notrim"])?;
+    let (text, separator) = (call.text(0)?, if call.has_argument(1) { call.text(1)? } else { " ".into() });
+    let option = call
+        .keyword_argument(2, &["", "notrim", "leading", "leading_notrim", "trailing", "trailing_notrim"])?;
     let two = |parts: Option<(_, _)>| parts.map_or(vec![&*text], |(before, after)| vec![before, after]);
     let parts = match option {
         _ if separator.is_empty() => vec![&*text],
@@ -24,7 +25,7 @@ pub fn split(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 pub fn tokens(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let line_ends = if call.word(2, &["", "nocrlf"])?.is_empty() { "" } else { "\r\n" };
+    let line_ends = if call.keyword_argument(2, &["", "nocrlf"])?.is_empty() { "" } else { "\r\n" };
     let separators = characters(&(call.text(1)? + line_ends));
     let text = call.text(0)?;
     Ok(text
@@ -41,20 +42,23 @@ pub fn concat(call: &SqlFunctionCall<'_>) -> FunctionResult {
 }
 
 pub fn join_to_string(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let (separator, elements) =
-        if call.has(1) { (call.bytes(0)?, call.array(1)?) } else { (b", "[..].into(), call.array(0)?) };
+    let (separator, elements) = if call.has_argument(1) {
+        (call.bytes(0)?, call.array(1)?)
+    } else {
+        (b", "[..].into(), call.array(0)?)
+    };
     let mut joined = BoundedBuffer::default();
     for (index, element) in elements.iter().enumerate() {
         let text = numbers::str(element)?;
         let parts = [if index == 0 { &[] } else { &*separator }, text.as_bytes().unwrap_or_default()];
         parts.iter().try_for_each(|part| joined.write_all(part)).map_err(|_| RuleFailure::too_long())?;
     }
-    call.expanded(Value::of_bytes(&joined.0))
+    call.charge_expansion_budget(Value::of_bytes(&joined.0))
 }
 
 /// Removes white space, or the characters of the second argument, at the given ends.
 pub fn trim(call: &SqlFunctionCall<'_>, at_start: bool, at_end: bool) -> FunctionResult {
-    let given = call.has(1).then(|| call.text(1).map(|text| characters(&text))).transpose()?;
+    let given = call.has_argument(1).then(|| call.text(1).map(|text| characters(&text))).transpose()?;
     let is_unwanted =
         |c: char| given.as_ref().map_or(c.is_whitespace(), |given| given.binary_search(&c).is_ok());
     let text = call.text(0)?;
@@ -64,24 +68,24 @@ pub fn trim(call: &SqlFunctionCall<'_>, at_start: bool, at_end: bool) -> Functio
 
 /// The filling counts as one character, however many it has.
 pub fn pad(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let (text, filling) = (call.text(0)?, if call.has(3) { call.text(3)? } else { " ".into() });
+    let (text, filling) = (call.text(0)?, if call.has_argument(3) { call.text(3)? } else { " ".into() });
     let length = usize::try_from(call.int(1)?.max(0)).unwrap_or(usize::MAX);
     let missing = length.saturating_sub(text.chars().count());
     if missing.saturating_mul(filling.len()).saturating_add(text.len()) > ROW_BYTES_MAX {
         return Err(RuleFailure::too_long());
     }
-    let before = match call.word(2, &["trailing", "leading", "both"])? {
+    let before = match call.keyword_argument(2, &["trailing", "leading", "both"])? {
         "leading" => missing,
         "both" => missing / 2,
         _ => 0,
     };
-    call.expanded((filling.repeat(before) + &text + &filling.repeat(missing - before)).into())
+    call.charge_expansion_budget((filling.repeat(before) + &text + &filling.repeat(missing - before)).into())
 }
 
 /// Returns the text from the first or the last place of a part on.
 pub fn substring_from_match(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, part) = (call.text(0)?, call.text(1)?);
-    let is_leading = call.word(2, &["leading", "trailing"])? == "leading" || part.is_empty();
+    let is_leading = call.keyword_argument(2, &["leading", "trailing"])? == "leading" || part.is_empty();
     let at = if is_leading { text.find(&*part) } else { text.rfind(&*part) };
     Ok(at.map_or("", |at| &text[at..]).into())
 }
@@ -130,13 +134,13 @@ fn parse_escape_sequence(text: &str) -> Option<(char, usize)> {
 }
 
 pub fn substr(call: &SqlFunctionCall<'_>) -> FunctionResult {
-    let length = if call.has(2) { call.count(2)? } else { usize::MAX };
+    let length = if call.has_argument(2) { call.count(2)? } else { usize::MAX };
     Ok(call.text(0)?.chars().skip(call.count(1)?).take(length).collect::<String>().into())
 }
 
 pub fn replace(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let (text, pattern, replacement) = (call.text(0)?, call.text(1)?, call.text(2)?);
-    let parts: Vec<&str> = match call.word(3, &["all", "leading", "trailing"])? {
+    let parts: Vec<&str> = match call.keyword_argument(3, &["all", "leading", "trailing"])? {
         _ if pattern.is_empty() => vec![&text],
         "leading" => text.splitn(2, &*pattern).collect(),
         "trailing" => text.rsplit_once(&*pattern).map_or(vec![&text], |(before, after)| vec![before, after]),
@@ -156,7 +160,10 @@ pub fn regex_extract(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let captures = call.regex.and_then(|regex| regex.captures(&text));
     let groups: Vec<_> = captures.iter().flat_map(|captures| captures.iter().skip(1)).collect();
     let count = groups.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
-    groups[..count].iter().map(|group| call.expanded(group.map_or("", |it| it.as_str()).into())).collect()
+    groups[..count]
+        .iter()
+        .map(|group| call.charge_expansion_budget(group.map_or("", |it| it.as_str()).into()))
+        .collect()
 }
 
 /// In the replacement, `&` is the match and `\1` to `\9` are its groups.

@@ -45,7 +45,7 @@ pub(super) fn rfc3339_to_unix_ts(call: &SqlFunctionCall<'_>) -> FunctionResult {
 
 pub(super) fn format_date(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let factor = unit(call, 0)?.0;
-    let time = if call.has(3) { nanoseconds(call, 3, factor)? } else { call.now_ns.into() };
+    let time = if call.has_argument(3) { nanoseconds(call, 3, factor)? } else { call.now_ns.into() };
     format(time, offset_argument(call, 1)?, &call.text(2)?)
 }
 
@@ -55,7 +55,7 @@ pub(super) fn timezone_to_offset_seconds(call: &SqlFunctionCall<'_>) -> Function
 
 /// Returns the nanoseconds of a unit, and the pattern of its fraction.
 pub(super) fn unit(call: &SqlFunctionCall<'_>, index: usize) -> Result<(i128, &'static str), RuleFailure> {
-    let name = call.word(index, &TIMESTAMP_UNITS.map(|(name, ..)| name))?;
+    let name = call.keyword_argument(index, &TIMESTAMP_UNITS.map(|(name, ..)| name))?;
     Ok(TIMESTAMP_UNITS.iter().find(|unit| unit.0 == name).map_or((1, ""), |unit| (unit.1, unit.2)))
 }
 

@@ -73,7 +73,7 @@ impl World {
     fn deliver(&mut self, source: MessageSource, number: u64) -> SessionDeliveryOutcome {
         let application = ApplicationMessage::plain(topic(), b"", QoS::AtLeastOnce);
         let mut frames = PublishFrames::new(&application, Instant::now());
-        frames.set_publish(PublishId { origin: ORIGIN, number });
+        frames.set_publish_id(PublishId { origin: ORIGIN, number });
         let delivery =
             DeliveryOptions { qos: QoS::AtLeastOnce, retain: false, identifiers: &[], token: None };
         self.session.deliver_from(source, &mut frames, delivery)
@@ -152,7 +152,7 @@ impl World {
                         self.deliver(MessageSource::Reader, entry.number);
                     }
                 }
-                self.session.with_positions(|it| it.pass_all_below(ORIGIN, next));
+                self.session.with_positions(|it| it.advance_all_streams_to(ORIGIN, next));
                 if is_end {
                     self.session.catch_up(ORIGIN, Instant::now());
                 }

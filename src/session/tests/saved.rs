@@ -44,7 +44,7 @@ impl Disk {
         let image = SessionProtocolSnapshot::new(progress, messages.collect());
         let saved = SavedSessionState::of(&image);
         let mut session = Session::from_image(image, limits(), now).expect("a session");
-        session.doubt_unreleased();
+        session.mark_pubrels_possibly_missed();
         (session, saved)
     }
 }
@@ -170,7 +170,7 @@ proptest! {
             }
             if session.negotiated().is_some() {
                 take_bytes(&mut session);
-                session.handle_drained(now);
+                session.handle_outbox_written(now);
             }
         }
         saved.numbers().for_each(|number| drop(disk.messages.remove(&number)));

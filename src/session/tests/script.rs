@@ -156,10 +156,10 @@ impl Script {
             }
             "elsewhere" => {
                 let ids = words[1..].iter().map(|word| word.parse().expect("a packet identifier"));
-                self.session.release_elsewhere(ids.collect());
+                self.session.release_stale_session_ids(ids.collect());
             }
-            "avoid" => self.session.avoid_ids(),
-            "note" => self.session.note_publishes(),
+            "avoid" => self.session.skip_possibly_used_packet_ids(),
+            "note" => self.session.start_tracking_publish_ids(),
             "noted" => {
                 let noted: Vec<PublishId> =
                     self.session.image().seen.iter().flat_map(|noted| noted.iter()).collect();
@@ -177,7 +177,7 @@ impl Script {
                 "= in flight {}, queued {}, unacknowledged {}, expired {}",
                 self.session.inflight(),
                 self.session.queued(),
-                self.session.unacknowledged(),
+                self.session.owed_ack_count(),
                 self.session.take_expired()
             )),
             other => panic!("no script event: {other}"),
@@ -254,7 +254,7 @@ impl Script {
             self.published += 1;
             let publish = PublishId { origin: 1, number: self.published };
             let mut frames = PublishFrames::new(&application, self.now);
-            frames.set_publish(publish);
+            frames.set_publish_id(publish);
             let delivered = self.session.deliver(&mut frames, delivery);
             self.actual.push(format!("= {delivered:?}"));
         }
@@ -272,7 +272,7 @@ impl Script {
                 self.actual.push(format!("< {}", describe(&packet)));
                 rest = &rest[length..];
             }
-            self.session.handle_drained(self.now);
+            self.session.handle_outbox_written(self.now);
         }
     }
 }

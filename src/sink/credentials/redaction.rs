@@ -29,7 +29,7 @@ impl SecretRedactor {
         };
         let mut all: Vec<_> =
             secrets.filter(|secret| secret.len() >= REDACTED_SECRET_LEN_MIN).flat_map(forms).collect();
-        all.thin_sort_by_key(|form| Reverse(form.len()));
+        all.small_code_sort_by_key(|form| Reverse(form.len()));
         all.dedup();
         SecretRedactor(all.into())
     }

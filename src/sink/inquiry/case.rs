@@ -85,7 +85,7 @@ impl FailedRow {
         let affordable = usize::try_from(affordable).unwrap_or(usize::MAX);
         let grown =
             (2 * self.reach.max(last_run)).clamp(GOOD_ROW_SEARCH_ROW_LIMITS.0, GOOD_ROW_SEARCH_ROW_LIMITS.1);
-        let rows = if self.is_eager() {
+        let rows = if self.is_full_search_immediate() {
             GOOD_ROW_SEARCH_ROW_LIMITS.1
         } else if !self.has_tried_all && (grown <= affordable || self.searches == 0) {
             grown
@@ -99,19 +99,19 @@ impl FailedRow {
 
     /// Ends a search in which no row has passed.
     pub fn end_search(&mut self, search: &GoodRowSearch, now: Instant) {
-        let requests = if self.is_eager() { 0 } else { search.tried as u32 };
+        let requests = if self.is_full_search_immediate() { 0 } else { search.tried as u32 };
         self.wait = (now, requests * GOOD_ROW_SEARCH_WAIT_FACTOR);
         self.has_tried_all |= search.tried > GOOD_ROW_SEARCH_ROW_LIMITS.0 && search.tried != search.rows;
         (self.searches, self.reach) = (self.searches + 1, self.reach.max(search.tried));
     }
 
     /// Returns whether a later row was tried.
-    pub fn has_others(&self) -> bool {
+    pub fn has_tried_later_row(&self) -> bool {
         self.reach > 0
     }
 
     /// Returns whether a search tries all rows and needs no wait. It does once, if the answer calls the row bad.
-    fn is_eager(&self) -> bool {
+    fn is_full_search_immediate(&self) -> bool {
         self.failure.blame >= WriteFailureBlame::Request && !self.has_tried_all
     }
 }
@@ -126,7 +126,7 @@ impl GoodRowSearch {
     }
 
     /// Returns whether the search is at the row right behind that of the case.
-    pub fn is_at_neighbour(&self) -> bool {
+    pub fn is_right_after_failed_row(&self) -> bool {
         self.tried == 0
     }
 

@@ -164,7 +164,7 @@ impl SinkRetryState {
         match std::mem::replace(&mut self.phase, SinkRetryPhase::Flowing) {
             SinkRetryPhase::Searching(mut case, search) => {
                 case.handle_request(timing.took);
-                self.handle_evidence(case, search, places[0], attempt, timing.now)
+                self.handle_later_row_attempt(case, search, places[0], attempt, timing.now)
             }
             phase => {
                 if matches!(phase, SinkRetryPhase::Flowing) {
@@ -175,8 +175,11 @@ impl SinkRetryState {
                         attempt.failure.as_ref(),
                     );
                 }
-                self.phase =
-                    if attempt.done > 0 { self.after_progress(phase, places[0], &attempt) } else { phase };
+                self.phase = if attempt.done > 0 {
+                    self.phase_after_progress(phase, places[0], &attempt)
+                } else {
+                    phase
+                };
                 let WriteAttemptOutcome { done, refused, skipped, failure, .. } = attempt;
                 let ruling = WriteAttemptEffects { done, refused, skipped, ..WriteAttemptEffects::default() };
                 match failure {
@@ -199,20 +202,20 @@ impl SinkRetryState {
             RowRejectionTrust::Untried => *blame >= WriteFailureBlame::Data,
             RowRejectionTrust::Proven => *blame >= WriteFailureBlame::Request,
             RowRejectionTrust::Spent(reason) => {
-                *blame >= WriteFailureBlame::Request && !case.failure.is_like(reason.reveal())
+                *blame >= WriteFailureBlame::Request && !case.failure.has_similar_reason(reason.reveal())
             }
         };
         // An outage may have begun after the earlier rows, so they only support an answer that calls the row bad.
         let is_settled = case.has_outlasted_others && *blame >= WriteFailureBlame::Request;
         if waiting == 1 && (is_settled || is_credible && case.searches >= EMPTY_GOOD_ROW_SEARCHES_MAX) {
             self.credit = RowRejectionTrust::Spent(away.reason.clone());
-            return self.confirm([case.place].into());
+            return self.begin_retesting_suspects([case.place].into());
         }
         self.end_search(case, &search, now)
     }
 
     /// Returns the phase that follows when rows from this place on are done.
-    fn after_progress(
+    fn phase_after_progress(
         &mut self,
         phase: SinkRetryPhase,
         place: u64,
@@ -269,8 +272,8 @@ impl SinkRetryState {
                     return ruling;
                 }
                 suspects.pop_front();
-                self.confirm(suspects);
-                return self.refuse(failure, ruling);
+                self.begin_retesting_suspects(suspects);
+                return self.dead_letter_next_row(failure, ruling);
             }
             phase if failure.blame == WriteFailureBlame::Row => {
                 self.phase = if matches!(phase, SinkRetryPhase::Confirming { .. }) {
@@ -278,7 +281,7 @@ impl SinkRetryState {
                 } else {
                     SinkRetryPhase::Flowing
                 };
-                return self.refuse(failure, ruling);
+                return self.dead_letter_next_row(failure, ruling);
             }
             SinkRetryPhase::Repeating(mut case) if case.place == place => {
                 case.failure = failure;
@@ -306,7 +309,7 @@ impl SinkRetryState {
     }
 
     /// Handles the attempt with a later row, which is at this place.
-    fn handle_evidence(
+    fn handle_later_row_attempt(
         &mut self,
         case: FailedRow,
         mut search: GoodRowSearch,
@@ -321,7 +324,7 @@ impl SinkRetryState {
             self.written = (is_next && !attempt.is_rehearsal).then_some(place);
             let suspects = search.suspects_before(place);
             self.last_run = suspects.len();
-            return self.confirm(suspects);
+            return self.begin_retesting_suspects(suspects);
         }
         let has_failed = match attempt.failure {
             Some(failure) if failure.blame == WriteFailureBlame::Target => {
@@ -332,10 +335,10 @@ impl SinkRetryState {
             Some(failure)
                 if is_called_bad
                     && failure.blame >= WriteFailureBlame::Request
-                    && search.is_at_neighbour()
-                    && !failure.is_like(case.failure.away.reason.reveal()) =>
+                    && search.is_right_after_failed_row()
+                    && !failure.has_similar_reason(case.failure.away.reason.reveal()) =>
             {
-                return self.confirm([case.place].into());
+                return self.begin_retesting_suspects([case.place].into());
             }
             failure => failure.is_some(),
         };
@@ -357,7 +360,7 @@ impl SinkRetryState {
     }
 
     fn repeat_later(&mut self, case: FailedRow, ruling: WriteAttemptEffects) -> WriteAttemptEffects {
-        let remark = match (case.has_others(), case.searches) {
+        let remark = match (case.has_tried_later_row(), case.searches) {
             (true, _) => "; the next rows fail, too, so the target counts as at fault",
             (false, 1..) => "; the next row will show whether this row or the target is at fault",
             (false, 0) => "",
@@ -367,7 +370,7 @@ impl SinkRetryState {
         self.wait(away, ruling)
     }
 
-    fn confirm(&mut self, suspects: VecDeque<u64>) -> WriteAttemptEffects {
+    fn begin_retesting_suspects(&mut self, suspects: VecDeque<u64>) -> WriteAttemptEffects {
         self.phase = if suspects.is_empty() {
             SinkRetryPhase::Flowing
         } else {
@@ -377,7 +380,11 @@ impl SinkRetryState {
     }
 
     /// Makes a dead letter of the row behind those that are done.
-    fn refuse(&mut self, failure: WriteFailure, mut ruling: WriteAttemptEffects) -> WriteAttemptEffects {
+    fn dead_letter_next_row(
+        &mut self,
+        failure: WriteFailure,
+        mut ruling: WriteAttemptEffects,
+    ) -> WriteAttemptEffects {
         (self.suspicion, self.patience) =
             (ItemFailureCount::default(), PAUSES_BEFORE_GOOD_ROW_SEARCH.0.max(self.patience - 1));
         ruling.refused.push((ruling.done, failure.away.reason));

@@ -21,7 +21,7 @@ impl SinkPayloadFormat {
     }
 
     /// Returns whether the bytes are the row as JSON.
-    pub fn is_row(&self) -> bool {
+    pub fn is_whole_row_json(&self) -> bool {
         self.value.is_none()
     }
 

@@ -64,7 +64,7 @@ impl HttpConfig {
             );
         }
         let url = RowTemplate::parse(&replace_references(&address, |_| "x".to_owned()))?;
-        check_url("http", &url.example("x"), server)?;
+        check_url("http", &url.fill_all_with("x"), server)?;
         let formats = [
             ("array", HttpBodyFormat::Array),
             ("lines", HttpBodyFormat::Lines),
@@ -74,7 +74,7 @@ impl HttpConfig {
             parse_keyword_or_first("format", keys.format.as_deref(), &formats)?,
             SinkPayloadFormat::of(content)?,
         );
-        if !content.is_row() && format != HttpBodyFormat::Row {
+        if !content.is_whole_row_json() && format != HttpBodyFormat::Row {
             return Err("value needs format = \"row\"".to_owned());
         }
         let mut headers = Vec::new();
@@ -131,7 +131,7 @@ impl Webhook {
         }
         let mut service = SinkHttpService::new(sink, secrets, "Bearer")?;
         let media_type = match config.format {
-            _ if !config.content.is_row() => "application/octet-stream",
+            _ if !config.content.is_whole_row_json() => "application/octet-stream",
             HttpBodyFormat::Lines => "application/x-ndjson",
             HttpBodyFormat::Array | HttpBodyFormat::Row => "application/json",
         };
@@ -143,7 +143,7 @@ impl Webhook {
 
     /// Sends HEAD. Any answer will do that does not refuse the credentials.
     pub(in crate::sink) async fn probe(&self) -> Result<(), TargetUnavailable> {
-        let url = self.config.url.example("x").parse().map_err(TargetUnavailable::because)?;
+        let url = self.config.url.fill_all_with("x").parse().map_err(TargetUnavailable::because)?;
         self.service.probe(Method::HEAD, &url, |status| matches!(status, 401 | 403 | 502..=504)).await
     }
 
@@ -180,7 +180,7 @@ impl SinkTarget for Webhook {
             String::from_utf8_lossy(&url).parse().map_err(|_| RuleFailure::from("the address is too long"))
         };
         let mut body = self.config.content.bytes(row)?;
-        if self.config.content.is_row() && !row.fields.contains_key("id") {
+        if self.config.content.is_whole_row_json() && !row.fields.contains_key("id") {
             let comma = if row.fields.is_empty() { "" } else { "," };
             body.splice(1..1, format!("\"id\":\"{}\"{comma}", row.id).bytes());
         }

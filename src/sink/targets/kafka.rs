@@ -73,7 +73,7 @@ impl KafkaConfig {
             return Err("kafka is a list such as [\"host:9092\"]".to_owned());
         }
         let topic = RowTemplate::parse(keys.topic.as_deref().ok_or("kafka needs topic")?)?;
-        check_kafka_topic_name(topic.example("x").as_bytes()).map_err(|failure| failure.0)?;
+        check_kafka_topic_name(topic.fill_all_with("x").as_bytes()).map_err(|failure| failure.0)?;
         let has_files = server.has_certificates();
         if keys.sasl.is_some() && server.username.is_none() || has_files && keys.tls == Some(false) {
             return Err("sasl needs username, and certificates need tls".to_owned());
@@ -164,7 +164,7 @@ impl KafkaProducer {
     }
 
     /// Checks that the topic of a row exists. The producer would wait for a missing one, and hold up all other rows.
-    async fn find_topic(&mut self, topic: &str) -> Result<(), KrafkaError> {
+    async fn check_topic_exists(&mut self, topic: &str) -> Result<(), KrafkaError> {
         if self.config.topic.is_constant() || self.known_topics.contains(topic) {
             return Ok(());
         }
@@ -239,7 +239,7 @@ impl SinkTarget for KafkaProducer {
             if self.ahead.contains(id) {
                 continue;
             }
-            let queued = match (self.find_topic(&record.topic).await, &self.producer) {
+            let queued = match (self.check_topic_exists(&record.topic).await, &self.producer) {
                 (Ok(()), Some(producer)) => producer.enqueue(record.clone()).await,
                 (Ok(()), None) => return Err(TargetUnavailable::because("the producer has ended").into()),
                 (Err(error), _) => Err(error),

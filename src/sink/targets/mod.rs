@@ -78,7 +78,7 @@ impl TargetConnection {
     }
 
     /// Connects, and asks what the target can say without a row.
-    pub async fn try_out(config: &SinkConfig) -> Result<(), TargetUnavailable> {
+    pub async fn test_without_writing(config: &SinkConfig) -> Result<(), TargetUnavailable> {
         let trial = async {
             match &config.target {
                 TargetConfig::Republish(_) => Ok(()),

@@ -44,7 +44,7 @@ impl RepublishConfig {
         content: &ContentKeys,
     ) -> Result<RepublishConfig, String> {
         let topic = RowTemplate::parse(keys.republish.as_deref().unwrap_or_default())?;
-        check_topic("republish", &topic.example("x"))?;
+        check_topic("republish", &topic.fill_all_with("x"))?;
         if topic.beginning().starts_with('$') && !topic.is_constant() && !topic.beginning().contains('/') {
             return Err("republish begins with $, so its first level cannot have a ${...}".to_owned());
         }
@@ -102,7 +102,7 @@ impl SinkTarget for Republisher {
             return Ok(TargetConfirmation { skipped: 1, ..TargetConfirmation::all(1) });
         };
         self.broker.publishing.check_message(first).map_err(TargetUnavailable::because)?;
-        match self.broker.publishing.republish(messages).await {
+        match self.broker.publishing.publish_sink_messages(messages).await {
             Ok(0) => {
                 Err(TargetUnavailable::because("the receivers have not confirmed the messages in time")
                     .into())

@@ -80,7 +80,8 @@ impl SinkHttpService {
             Err(failure) => failure.blame == WriteFailureBlame::NoAnswer,
         };
         if is_doubtful
-            && tokio::time::timeout(TLS_DETECTION_TIMEOUT, self.client.lacks_tls(url)).await == Ok(true)
+            && tokio::time::timeout(TLS_DETECTION_TIMEOUT, self.client.is_plain_url_on_tls_port(url)).await
+                == Ok(true)
         {
             return Err(TargetUnavailable::because(format!("{} expects TLS: write https://", url.server())));
         }

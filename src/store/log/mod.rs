@@ -142,7 +142,7 @@ impl SegmentLog {
         }
         self.settle()?;
         let LogSegment { name, len: start, .. } = self.newest;
-        batch.push(LogEntryKind::Commit, &[], &[], &self.synced().to_le_bytes());
+        batch.push(LogEntryKind::Commit, &[], &[], &self.synced_offset().to_le_bytes());
         let bytes = batch.encode(name.salt, start);
         let end = start + bytes.len() as u32;
         self.with_tail(|disk, tail| {
@@ -178,7 +178,7 @@ impl SegmentLog {
 
     /// Handles the result of a sync.
     pub fn finish_sync(&mut self, sync: &PendingSync, result: io::Result<()>) -> Result<(), StoreError> {
-        if sync.name.number != self.newest.name.number || sync.end <= self.synced() {
+        if sync.name.number != self.newest.name.number || sync.end <= self.synced_offset() {
             return Ok(()); // A later sync has succeeded meanwhile.
         }
         match result {
@@ -189,7 +189,7 @@ impl SegmentLog {
     }
 
     /// Returns how far the newest segment is on disk.
-    fn synced(&self) -> u32 {
+    fn synced_offset(&self) -> u32 {
         self.newest.len - self.unsynced.len() as u32
     }
 
@@ -222,7 +222,7 @@ impl SegmentLog {
         CompleteLogExtent {
             first: self.oldest().name.number,
             last: self.newest.name.number,
-            end: self.synced(),
+            end: self.synced_offset(),
         }
     }
 
@@ -262,7 +262,7 @@ impl SegmentLog {
         let (segment, extent) = (files.open(&name.file())?, files.open(LOG_EXTENT_FILE)?);
         segment.resize(len.into())?;
         if !self.unsynced.is_empty() {
-            segment.write(self.synced().into(), &self.unsynced)?;
+            segment.write(self.synced_offset().into(), &self.unsynced)?;
         }
         self.disk.sync(&*segment)?;
         self.disk.sync_names()?;

@@ -208,7 +208,7 @@ fn changed_rules_apply_to_existing_subscriptions() {
     let rules =
         "client writer\ntopic write #\nclient reader\ntopic read other/#\nclient all\ntopic read open/#\n";
     node.broker.permissions.replace_access(access(rules));
-    assert_eq!(node.broker.subscriptions.apply_rules(), 0, "none has to end");
+    assert_eq!(node.broker.subscriptions.enforce_access_rules(), 0, "none has to end");
     assert_eq!(node.broker.census.take().queued, 1, "what waits is looked at again");
     for topic in ["open/a", "other/a"] {
         writer.publishes(publish(1, Q1, topic, "after"));

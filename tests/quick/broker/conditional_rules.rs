@@ -97,7 +97,7 @@ fn new_rules_use_the_address_of_connected_clients() {
         ["pattern from 10.0.0.0/8 readwrite #\n", "pattern readwrite #\npattern from 192.0.2.0/24 deny a/#\n"]
     {
         node.broker.permissions.replace_access(access(rules));
-        node.broker.subscriptions.apply_rules();
+        node.broker.subscriptions.enforce_access_rules();
         let [inside, outside] = &mut clients;
         outside.sends(Packet::Publish(publish(1, Q1, "a/b", "outside")));
         outside.gets("PUBACK 1 0x87");

@@ -92,7 +92,7 @@ fn a_revoked_certificate_ends_the_connection_and_opens_no_other() {
 
     known.revoke(&[&stolen]);
     listening.tls.reload().expect("files as they should be");
-    assert_eq!(listening.node.broker.permissions.replace_revoked(listening.tls.revoked()), 1);
+    assert_eq!(listening.node.broker.permissions.enforce_revoked_certificates(listening.tls.revoked()), 1);
     thief.gets("DISCONNECT 0x87");
     thief.is_closed();
     owner.waits();

@@ -69,11 +69,11 @@ impl SimulatedMachine for System {
         SystemTime::UNIX_EPOCH + Duration::from_millis(ms)
     }
 
-    fn steady_clock(&self) -> &clock::ClusterClockState {
+    fn cluster_clock_state(&self) -> &clock::ClusterClockState {
         &self.steady_clock
     }
 
-    fn boots(&self) -> u64 {
+    fn power_loss_count(&self) -> u64 {
         self.hardware.disk.lock().power_cuts
     }
 
@@ -116,7 +116,7 @@ impl SimulatedMachine for System {
         Box::new(Mounted::new(self.hardware.disk.clone()))
     }
 
-    fn disk_done(&self) -> SimulatedFuture<()> {
+    fn wait_for_pending_disk_io(&self) -> SimulatedFuture<()> {
         let disk = self.hardware.disk.clone();
         if !disk.lock().take_needs_medium() {
             return Box::pin(sleep(Duration::from_millis(1)));

@@ -14,7 +14,7 @@ use crate::probe::{MemberConnectionKind, MemberId, MemberLiveness};
 
 impl MembershipDriver {
     /// Takes over the application's present ways.
-    pub(super) fn read_ways(&mut self, now: Instant) {
+    pub(super) fn refresh_member_connections(&mut self, now: Instant) {
         let ways = self
             .links
             .ways()
@@ -48,7 +48,7 @@ impl MembershipDriver {
             .map(|(incarnation_id, state)| (MemberId::of(&incarnation_id), incarnation_id, state))
             .collect();
         self.add_members(&states, now);
-        self.follow_detector(None, now);
+        self.process_detector_output(None, now);
         self.is_stale = false;
         let sightings = states.into_iter().map(|(id, incarnation_id, state)| MemberSighting {
             replica: incarnation_id,

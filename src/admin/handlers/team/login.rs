@@ -101,7 +101,7 @@ pub(in crate::admin) async fn set_password(
 /// Returns the hash of a password that an operator is to have.
 pub(super) async fn hash_new_password(password: String) -> Result<String, ApiError> {
     let password = Zeroizing::new(password);
-    Operators::check_password(&password).map_err(ApiError::bad_request)?;
+    Operators::check_password_length(&password).map_err(ApiError::bad_request)?;
     hash(password).await
 }
 

@@ -112,7 +112,7 @@ impl HeldReplicasLock {
             kept.fill();
         }
         if let Some(id) = kept.dropped.keys().next().copied() {
-            kept.remove_dropped(id, REPLICA_KEY_REMOVALS_PER_BATCH);
+            kept.purge_dropped_replica_keys(id, REPLICA_KEY_REMOVALS_PER_BATCH);
         }
         let mut for_disk = kept.for_disk.as_mut().map(std::mem::take).unwrap_or_default();
         kept.replicas
@@ -136,7 +136,7 @@ impl HeldReplicas {
     }
 
     /// Returns the node of a replica, and then the keepers that have passed it on.
-    fn nodes(&self, replica: &HeldNodeReplica) -> Vec<IncarnationId> {
+    fn owner_and_relaying_keepers(&self, replica: &HeldNodeReplica) -> Vec<IncarnationId> {
         let chain = std::iter::successors(Some(replica), |replica| self.replicas.get(&replica.head.parent?));
         chain.take(KEEPER_CHAIN_LENGTH_MAX + 1).map(|replica| replica.head.of.clone()).collect()
     }
@@ -146,17 +146,17 @@ impl HeldReplicas {
         let describe = |(id, replica): (&ReplicaId, &HeldNodeReplica)| ReplicaSummary {
             id: *id,
             head: replica.head.clone(),
-            nodes: self.nodes(replica),
+            nodes: self.owner_and_relaying_keepers(replica),
             batch: replica.batch,
             is_passed_on: self.passed.get(id).is_some_and(Option::is_none),
             sessions: replica.sessions(),
             has_wills: replica.has(WILLS_TABLE),
-            has_followed: self.following.contains(id) || self.is_marked(*id),
+            has_followed: self.following.contains(id) || self.is_marked_synced_until_silent(*id),
             has_published: replica.has(PUBLISHED_WILLS_TABLE),
-            has_declined: replica.runs.declined().next().is_some(),
+            has_declined: replica.runs.evicted_runs().next().is_some(),
         };
         let mut list: Vec<ReplicaSummary> = self.replicas.iter().map(describe).collect();
-        list.thin_sort_by_key(|replica| replica.nodes.len());
+        list.small_code_sort_by_key(|replica| replica.nodes.len());
         list
     }
 
@@ -167,7 +167,7 @@ impl HeldReplicas {
                 let (claim, connected) = replica.claims(client)?;
                 Some(ReplicatedSession {
                     replica: *id,
-                    nodes: self.nodes(replica),
+                    nodes: self.owner_and_relaying_keepers(replica),
                     claim,
                     connected,
                     series: replica.head.series,
@@ -201,7 +201,7 @@ impl HeldReplicas {
                 has_to_report: false,
                 is_partial: false,
             };
-            self.set_head(id, head);
+            self.set_replica_header(id, head);
         }
         if self.replicas.get(&id).is_none_or(|replica| replica.head.stage != ReplicaTakeoverStage::Intact) {
             return Ok(false);
@@ -226,7 +226,7 @@ impl HeldReplicas {
         let _kept_meanwhile: Vec<BlockRef> = new.collect();
         for ReplicatedChange(place, key, value) in changes {
             match place == const { replicated_table_index(HELD_REPLICAS_TABLE) } {
-                true => self.apply_passed(id, key, value),
+                true => self.apply_nested_replica_change(id, key, value),
                 false => self.set(id, StoreKey::joined(&[place], key), value),
             }
         }
@@ -235,7 +235,7 @@ impl HeldReplicas {
 
     /// Applies a change of a nested replica: one that the node replicated in `container` holds, and passes on to this
     /// node.
-    fn apply_passed(&mut self, container: ReplicaId, key: &[u8], value: Option<&[u8]>) {
+    fn apply_nested_replica_change(&mut self, container: ReplicaId, key: &[u8], value: Option<&[u8]>) {
         let Some((id, key)) = key.split_first_chunk() else { return };
         let id = hash_into_replica_id(container, u64::from_be_bytes(*id));
         if !key.is_empty() {
@@ -249,9 +249,9 @@ impl HeldReplicas {
         if self
             .replicas
             .get(&parent)
-            .is_some_and(|parent| self.nodes(parent).len() <= KEEPER_CHAIN_LENGTH_MAX)
+            .is_some_and(|parent| self.owner_and_relaying_keepers(parent).len() <= KEEPER_CHAIN_LENGTH_MAX)
         {
-            self.set_head(id, ReplicaMetadata { parent: Some(parent), ..head });
+            self.set_replica_header(id, ReplicaMetadata { parent: Some(parent), ..head });
         }
     }
 
@@ -271,10 +271,10 @@ impl HeldReplicas {
     }
 
     /// Removes about `max` keys of a dropped replica from the disk.
-    fn remove_dropped(&mut self, id: ReplicaId, mut max: usize) {
+    fn purge_dropped_replica_keys(&mut self, id: ReplicaId, mut max: usize) {
         let Some((keys, changes)) = self.dropped.get_mut(&id).zip(self.for_disk.as_mut()) else { return };
         while max > 0 && !keys.is_empty() {
-            max = max.saturating_sub(keys.remove_first(|entry| {
+            max = max.saturating_sub(keys.remove_first_entries(|entry| {
                 if entry.flags & FLAG_KEY_ON_DISK != 0 {
                     changes.remove(HELD_REPLICAS_TABLE, &StoreKey::joined(&id.to_be_bytes(), entry.key));
                 }
@@ -285,10 +285,10 @@ impl HeldReplicas {
         }
     }
 
-    fn set_head(&mut self, id: ReplicaId, head: ReplicaMetadata) {
+    fn set_replica_header(&mut self, id: ReplicaId, head: ReplicaMetadata) {
         // Finish deleting any dropped replica with this number. After a restart, its keys would seem to belong to the
         // new one.
-        self.remove_dropped(id, usize::MAX);
+        self.purge_dropped_replica_keys(id, usize::MAX);
         self.for_disk
             .iter_mut()
             .for_each(|changes| changes.put(HELD_REPLICAS_TABLE, &id.to_be_bytes(), write(&head)));
@@ -296,10 +296,10 @@ impl HeldReplicas {
             HeldNodeReplica::new(head.clone(), self.for_disk.is_some(), self.blocks.clone())
         });
         replica.head = head;
-        self.pass_head(id);
+        self.relay_header_to_keeper(id);
     }
 
-    fn pass_head(&mut self, id: ReplicaId) {
+    fn relay_header_to_keeper(&mut self, id: ReplicaId) {
         if let Some((replica, last)) = self.replicas.get(&id).zip(self.passed.get(&id)) {
             let head = ReplicaMetadata { is_arriving: last.is_some(), ..replica.head.clone() };
             append_replicated_change(
@@ -311,23 +311,23 @@ impl HeldReplicas {
         }
     }
 
-    pub fn change_head(&mut self, id: ReplicaId, change: impl FnOnce(&mut ReplicaMetadata)) {
+    pub fn update_replica_header(&mut self, id: ReplicaId, change: impl FnOnce(&mut ReplicaMetadata)) {
         let Some(former) = self.replicas.get(&id).map(|replica| &replica.head) else { return };
         let mut head = former.clone();
         change(&mut head);
         if head != *former {
-            self.set_head(id, head);
+            self.set_replica_header(id, head);
         }
     }
 
     /// Raises the takeover stage of a replica to `stage`. The stage never goes back.
     pub fn advance(&mut self, id: ReplicaId, stage: ReplicaTakeoverStage) {
-        self.change_head(id, |head| head.stage = head.stage.max(stage));
+        self.update_replica_header(id, |head| head.stage = head.stage.max(stage));
     }
 
     /// Records in a replica whether this keeper has seen the replicated node fall silent. The mark survives a restart.
     pub fn note_silent(&mut self, id: ReplicaId, is_silent: bool) {
-        if self.following.contains(&id) && self.is_marked(id) != is_silent {
+        if self.following.contains(&id) && self.is_marked_synced_until_silent(id) != is_silent {
             self.set(
                 id,
                 replica_entry_key(LAST_SAVED_BATCH_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY),
@@ -343,7 +343,7 @@ impl HeldReplicas {
         self.following.remove(&id);
     }
 
-    fn is_marked(&self, id: ReplicaId) -> bool {
+    fn is_marked_synced_until_silent(&self, id: ReplicaId) -> bool {
         self.replicas.get(&id).is_some_and(|replica| {
             replica.values(LAST_SAVED_BATCH_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY).next().is_some()
         })
@@ -353,7 +353,7 @@ impl HeldReplicas {
     pub fn pass_on(&mut self, id: ReplicaId, is_passed: bool) {
         if is_passed && self.replicas.contains_key(&id) && !self.passed.contains_key(&id) {
             self.passed.insert(id, Some(Box::default()));
-            self.pass_head(id);
+            self.relay_header_to_keeper(id);
         } else if !is_passed && self.passed.remove(&id).is_some() {
             append_replicated_change(&mut self.for_keeper, HELD_REPLICAS_TABLE, &id.to_be_bytes(), None);
         }
@@ -382,7 +382,7 @@ impl HeldReplicas {
                 self.for_keeper.len() >= limit
             });
             self.passed.insert(id, last.map(|(key, _)| key.into()));
-            self.pass_head(id);
+            self.relay_header_to_keeper(id);
         }
     }
 
@@ -398,7 +398,7 @@ impl HeldReplicas {
     /// partial.
     pub fn skip_unchanged(&mut self, id: ReplicaId, batch: u64) {
         if self.replicas.get_mut(&id).is_some_and(|replica| replica.skip_unchanged(batch)) {
-            self.change_head(id, |head| head.is_partial = true);
+            self.update_replica_header(id, |head| head.is_partial = true);
         }
     }
 

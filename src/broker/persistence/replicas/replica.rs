@@ -77,7 +77,7 @@ pub fn is_history_run_key(key: &[u8]) -> bool {
     let backlog = key.strip_prefix(&[const { replicated_table_index(PAGED_GROUP_MESSAGES_TABLE) }]);
     backlog
         .and_then(|it| postcard::from_bytes::<&str>(it).ok())
-        .is_some_and(crate::cluster::shared::BacklogKey::is_of_records)
+        .is_some_and(crate::cluster::shared::BacklogKey::is_history_key)
 }
 
 impl HeldNodeReplica {
@@ -127,7 +127,7 @@ impl HeldNodeReplica {
                 self.changed.insert(&session.to_be_bytes(), &batch.to_be_bytes(), |_| 0);
             }
             if place == const { replicated_table_index(SESSION_HEADERS_TABLE) } {
-                self.note_session(session, value);
+                self.update_session_index(session, value);
             } else if value.is_none() && self.value(SESSION_HEADERS_TABLE, &session.to_be_bytes()).is_none() {
                 self.changed.remove(&session.to_be_bytes());
             }
@@ -179,7 +179,7 @@ impl HeldNodeReplica {
     }
 
     /// Returns the [bytes](ReplicaBodyBlocks::cost) that the replica's paged-out history records take on this node.
-    pub fn cost_of_records(&self) -> usize {
+    pub fn history_record_bytes(&self) -> usize {
         let table = replicated_table_index(PAGED_GROUP_MESSAGES_TABLE);
         let runs = self.values.from(&[table]).take_while(|run| run.key[0] == table);
         runs.filter(|run| is_history_run_key(run.key))
@@ -189,7 +189,7 @@ impl HeldNodeReplica {
 
     /// Returns the key of each run (paged-out range of messages) whose bodies this node keeps, in order, with the
     /// [bytes](ReplicaBodyBlocks::cost) that they take.
-    pub fn costs_of_runs(&self) -> impl Iterator<Item = (StoreKey, usize)> {
+    pub fn bytes_per_paged_run(&self) -> impl Iterator<Item = (StoreKey, usize)> {
         let of_table = |table: u8| self.values.from(&[table]).take_while(move |run| run.key[0] == table);
         PAGED_MESSAGE_TABLE_INDEXES
             .into_iter()
@@ -203,13 +203,13 @@ impl HeldNodeReplica {
     }
 
     /// Returns the number of a client's session, and its claim.
-    fn session_of(&self, client: &str) -> Option<(u64, Stamp)> {
+    fn session_number_and_claim(&self, client: &str) -> Option<(u64, Stamp)> {
         self.clients.get(client.as_bytes()).map(decode_session_number_and_claim)
     }
 
     /// Returns the name of the client, group or sink that a backlog is for. `backlog` is the key prefix of its
     /// paged-out messages.
-    pub fn receiver_of(&self, backlog: &[u8]) -> Option<String> {
+    pub fn backlog_receiver_name(&self, backlog: &[u8]) -> Option<String> {
         match backlog.split_first()? {
             (&place, session) if place == replicated_table_index(PAGED_SESSION_MESSAGES_TABLE) => {
                 Some(self.read::<SessionSnapshotHeader>(SESSION_HEADERS_TABLE, session)?.client)
@@ -221,15 +221,16 @@ impl HeldNodeReplica {
         }
     }
 
-    fn note_session(&mut self, number: u64, value: Option<&[u8]>) {
+    fn update_session_index(&mut self, number: u64, value: Option<&[u8]>) {
         if let Some(former) = self.read::<SessionSnapshotHeader>(SESSION_HEADERS_TABLE, &number.to_be_bytes())
-            && self.session_of(&former.client).is_some_and(|(other, _)| other == number)
+            && self.session_number_and_claim(&former.client).is_some_and(|(other, _)| other == number)
         {
             self.clients.remove(former.client.as_bytes());
         }
         match value.and_then(|value| postcard::from_bytes::<SessionSnapshotHeader>(value).ok()) {
             // If a client has two sessions, the older one is about to end.
-            Some(head) if self.session_of(&head.client).is_some_and(|(other, _)| other > number) => {}
+            Some(head)
+                if self.session_number_and_claim(&head.client).is_some_and(|(other, _)| other > number) => {}
             Some(head) => self.clients.insert(head.client.as_bytes(), &write(&(number, head.claim)), |_| 0),
             None => {
                 self.changed.remove(&number.to_be_bytes());
@@ -275,7 +276,7 @@ impl HeldNodeReplica {
 
     /// Returns the claim of a client's session, and that of the client's last connection.
     pub fn claims(&self, client: &str) -> Option<(Stamp, Stamp)> {
-        let (number, claim) = self.session_of(client)?;
+        let (number, claim) = self.session_number_and_claim(client)?;
         let progress =
             self.value(SESSION_DELIVERY_PROGRESS_TABLE, &number.to_be_bytes()).and_then(read_progress);
         let version = progress.map(|(_, version, _)| version).filter(SessionVersion::is_known);
@@ -317,7 +318,7 @@ impl HeldNodeReplica {
 
     /// Returns the keys of a client's session.
     pub fn keys_of(&self, client: &str) -> Vec<StoreKey> {
-        let Some(key) = self.session_of(client).map(|(number, _)| number.to_be_bytes()) else {
+        let Some(key) = self.session_number_and_claim(client).map(|(number, _)| number.to_be_bytes()) else {
             return Vec::new();
         };
         let keys = |table| self.values(table, &key).map(move |(key, _)| replica_entry_key(table, key));
@@ -356,7 +357,7 @@ impl HeldNodeReplica {
         live: &[u64],
         clocks: InstantWallConverter,
     ) -> Option<SessionSnapshot> {
-        let (session, _) = self.session_of(client)?;
+        let (session, _) = self.session_number_and_claim(client)?;
         let (key, bundle) = (
             session.to_be_bytes(),
             self.value(OFFLINE_MESSAGE_BUNDLES_TABLE, &bundle_number_of_session(session).to_be_bytes()),

@@ -41,37 +41,37 @@ pub struct ReplicaHistorySize {
 impl BrokerStorage {
     /// Frees about `bytes` by dropping the oldest message bodies of the largest backlogs in replicas. Only replicas
     /// from a node that `answers` are affected, because other bodies may exist nowhere else. Returns the bytes freed.
-    pub(in crate::broker) fn decline_blocks(
+    pub(in crate::broker) fn evict_replica_bodies(
         &self,
         bytes: usize,
         answers: impl Fn(&IncarnationId) -> bool,
     ) -> usize {
         let blocks = &self.context.blocks;
-        self.decline(
+        self.evict_replica_bodies_where(
             bytes,
-            blocks.budget().of_blocks(blocks.usage()).0 / REPLICA_RESERVED_BUDGET_DIVISOR,
+            blocks.budget().block_limit_and_usage(blocks.usage()).0 / REPLICA_RESERVED_BUDGET_DIVISOR,
             answers,
             |_| true,
         )
     }
 
-    /// Like [`BrokerStorage::decline_blocks`], but frees space only from replicated history records, and may drop all of
+    /// Like [`BrokerStorage::evict_replica_bodies`], but frees space only from replicated history records, and may drop all of
     /// them.
-    pub(in crate::broker) fn decline_records(
+    pub(in crate::broker) fn evict_replica_history_records(
         &self,
         bytes: usize,
         answers: impl Fn(&IncarnationId) -> bool,
     ) -> usize {
-        if bytes == 0 { 0 } else { self.decline(bytes, 0, answers, is_history_run_key) }
+        if bytes == 0 { 0 } else { self.evict_replica_bodies_where(bytes, 0, answers, is_history_run_key) }
     }
 
     /// Returns the bytes that the records of histories take in each replica.
-    pub(in crate::broker) fn replicated_records(&self) -> Vec<ReplicaHistorySize> {
+    pub(in crate::broker) fn replica_history_sizes(&self) -> Vec<ReplicaHistorySize> {
         let of_copy = |replica: &mut HeldNodeReplica| {
-            let here = replica.cost_of_records();
+            let here = replica.history_record_bytes();
             let declined: usize = replica
                 .runs
-                .declined()
+                .evicted_runs()
                 .filter(|(key, _)| is_history_run_key(key))
                 .map(|(_, run)| run.block_bytes())
                 .sum();
@@ -82,7 +82,7 @@ impl BrokerStorage {
 
     /// Frees about `bytes` by dropping replicated message bodies whose keys `may_go` accepts, but leaves about
     /// `reserve` bytes of them. Returns the bytes freed.
-    fn decline(
+    fn evict_replica_bodies_where(
         &self,
         bytes: usize,
         reserve: usize,
@@ -97,7 +97,7 @@ impl BrokerStorage {
             for (key, cost) in kept
                 .get(id)
                 .into_iter()
-                .flat_map(|replica| replica.costs_of_runs())
+                .flat_map(|replica| replica.bytes_per_paged_run())
                 .filter(|it| may_go(&it.0))
             {
                 backlogs
@@ -113,7 +113,7 @@ impl BrokerStorage {
         let mut freed = 0;
         while let Some((size, name, mut runs)) = largest.pop().filter(|_| freed < wanted) {
             let Some(((key, cost), replica)) = runs.pop_front().zip(kept.get_mut(name.0)) else { continue };
-            if replica.runs.declined().next().is_none() {
+            if replica.runs.evicted_runs().next().is_none() {
                 tracing::warn!(node = %replica.head.of, "there is no room for a replica of this node's largest backlogs, which `rumormq status` names: raise backlog_disk or backlog_memory");
             }
             replica.decline(&key);
@@ -124,30 +124,30 @@ impl BrokerStorage {
     }
 
     /// Fetches message bodies that replicas have left out for lack of space, as far as they fit into `room` bytes.
-    pub(in crate::broker) fn accept_blocks(&self, room: usize) {
+    pub(in crate::broker) fn refetch_evicted_replica_bodies(&self, room: usize) {
         let mut kept = self.replicas.lock();
         // Wait until earlier fetches have ended, because blocks count against the budget only when they have arrived.
         if !kept.all_mut().any(|replica| replica.runs.lacks_blocks()) {
-            kept.all_mut().fold(room, |room, replica| replica.runs.accept_within(room));
+            kept.all_mut().fold(room, |room, replica| replica.runs.readmit_evicted_runs(room));
         }
     }
 
     /// Returns the backlogs of other nodes that this keeper has no room to replicate in full, sorted by missing
     /// messages, most first.
-    pub fn declined_backlogs(&self) -> Vec<UnderReplicatedBacklog> {
+    pub fn under_replicated_backlogs(&self) -> Vec<UnderReplicatedBacklog> {
         let mut all = Vec::new();
         for replica in self.replicas.lock().all_mut() {
             let mut counts: BTreeMap<&[u8], u64> = BTreeMap::new();
-            replica.runs.declined().for_each(|(key, run)| {
+            replica.runs.evicted_runs().for_each(|(key, run)| {
                 *counts.entry(backlog_name_of_run_key(key)).or_default() += run.count() as u64
             });
             all.extend(counts.into_iter().map(|(name, messages)| UnderReplicatedBacklog {
                 node: replica.head.of.name.clone(),
-                receiver: replica.receiver_of(name),
+                receiver: replica.backlog_receiver_name(name),
                 messages,
             }));
         }
-        all.thin_sort_by_key(|backlog| Reverse(backlog.messages));
+        all.small_code_sort_by_key(|backlog| Reverse(backlog.messages));
         all
     }
 }

@@ -75,19 +75,19 @@ impl ReplicaBodyBlocks {
     /// Stops keeping the message bodies of the encoded `run`, and remembers it under `key` so that they can be fetched
     /// later.
     pub fn decline(&mut self, key: &[u8], run: &[u8]) {
-        if let Some(run) = self.if_accepted(key, run) {
+        if let Some(run) = self.decode_run_unless_evicted(key, run) {
             self.release(&run);
-            self.declined.insert(key.into(), run.unlinked());
+            self.declined.insert(key.into(), run.without_block_refs());
         }
     }
 
-    fn if_accepted(&self, key: &[u8], run: &[u8]) -> Option<MessageRun> {
+    fn decode_run_unless_evicted(&self, key: &[u8], run: &[u8]) -> Option<MessageRun> {
         if self.declined.contains_key(key) { None } else { self.link(run) }
     }
 
     /// Takes back runs whose message bodies were left out, as long as the bodies fit into `room` bytes. Returns the
     /// room that is left.
-    pub fn accept_within(&mut self, mut room: usize) -> usize {
+    pub fn readmit_evicted_runs(&mut self, mut room: usize) -> usize {
         while let Some(next) = self.declined.last_entry().filter(|next| next.get().block_bytes() <= room) {
             let run = next.remove();
             room -= run.block_bytes();
@@ -110,13 +110,14 @@ impl ReplicaBodyBlocks {
     /// Estimates the bytes that the message bodies of the encoded `run` take on this node; a shared block counts in
     /// part. Returns `None` if the bodies are left out.
     pub fn cost(&self, key: &[u8], run: &[u8]) -> Option<usize> {
-        let names: Vec<u64> = self.if_accepted(key, run)?.blocks().iter().map(BlockRef::name).collect();
+        let names: Vec<u64> =
+            self.decode_run_unless_evicted(key, run)?.blocks().iter().map(BlockRef::name).collect();
         let here = names.iter().filter(|name| self.blocks.has(**name)).map(|name| &self.accepted[name]);
         Some(here.map(|(block, runs)| block.share() / runs).sum())
     }
 
     /// Returns the runs (paged-out ranges of messages) whose bodies this keeper has no room for, sorted by key.
-    pub fn declined(&self) -> impl Iterator<Item = (&StoreKey, &MessageRun)> {
+    pub fn evicted_runs(&self) -> impl Iterator<Item = (&StoreKey, &MessageRun)> {
         self.declined.iter()
     }
 }

@@ -87,7 +87,7 @@ impl BrokerStorage {
             replica.runs(PAGED_GROUP_MESSAGES_TABLE, &[]).for_each(|(key, run)| _ = shares.add_run(key, run));
             (replica.numbered::<SavedDelayedMessage>(DELAYED_MESSAGES_TABLE).collect::<Vec<_>>(), shares)
         };
-        let taken_shares = shares.places();
+        let taken_shares = shares.backlog_position_ranges();
         let delayed_through = delayed.last().map_or(0, |(number, _)| *number);
         for (_, saved) in delayed {
             let left = saved.left_ms(clocks);
@@ -96,18 +96,18 @@ impl BrokerStorage {
             }
         }
         if let Some(cluster) = self.context.cluster() {
-            shares.drop_jobs_of(&cluster.context.live_origins());
+            shares.drop_reassigned_by_origins(&cluster.context.live_origins());
             shares.install(cluster, NamedBacklogs::adopt, clocks.now);
         }
         let mut kept = self.replicas.lock();
         for child in kept.children(id) {
             match kept.get(child).is_some_and(|child| child.head.is_arriving) {
                 true => kept.forget(child),
-                false => kept.change_head(child, |head| head.parent = None),
+                false => kept.update_replica_header(child, |head| head.parent = None),
             }
         }
         kept.clear(id, &[LAST_SAVED_BATCH_TABLE, STREAM_POSITIONS_TABLE, WILLS_TABLE, PUBLISHED_WILLS_TABLE]);
-        kept.change_head(id, |head| {
+        kept.update_replica_header(id, |head| {
             (head.stage, head.delayed_through, head.has_to_report) =
                 (ReplicaTakeoverStage::Taken, delayed_through, true);
             head.taken_shares = taken_shares;
@@ -153,7 +153,7 @@ impl BrokerStorage {
 
     /// Returns the number of the last batch that each earlier incarnation of this node has saved on the disk.
     pub(crate) fn restored_batches(&self) -> Vec<(IncarnationId, u64)> {
-        self.unsaved.batches.restored()
+        self.unsaved.batches.last_batch_per_incarnation()
     }
 }
 

@@ -65,7 +65,7 @@ impl AuthPluginsAndFiles {
     }
 
     /// Takes the lines of a listener that name files and plug-ins.
-    pub fn guards(
+    pub fn take_listener_auth(
         &mut self,
         lines: &mut ConfLines,
         to: &mut MosquittoImportOutput,
@@ -80,7 +80,7 @@ impl AuthPluginsAndFiles {
                 to.note(&line, "it is left out beside dynamic security: add its users with `rumormq users add`, and give them rules");
                 continue;
             }
-            let ListenerAuthConfig { users, acl, unknown } = self.guards_of(&line, to)?;
+            let ListenerAuthConfig { users, acl, unknown } = self.auth_of_line(&line, to)?;
             if all.users.is_some() && users.is_some() || all.acl.is_some() && acl.is_some() {
                 return Err(ListenerSkipReason::Line(
                     Box::new(line),
@@ -108,7 +108,7 @@ impl AuthPluginsAndFiles {
         }
     }
 
-    fn guards_of(
+    fn auth_of_line(
         &mut self,
         line: &ConfLine,
         to: &mut MosquittoImportOutput,

@@ -34,7 +34,7 @@ impl ImportedBridge {
         to: &mut MosquittoImportOutput,
     ) -> Result<Option<ImportedBridge>, CommandFailure> {
         let Some(first) = lines.take("connection") else { return Ok(None) };
-        if let Some((line, reason)) = lines.take_guard() {
+        if let Some((line, reason)) = lines.take_unsupported_restriction() {
             to.note(&line, &format!("its bridge is left out: {reason}"));
             return Ok(None);
         }
@@ -174,7 +174,7 @@ fn take_bridge_tls(
         system.as_ref().or(folder.as_ref().filter(is_of_system)),
         folder.as_ref().filter(|it| !is_of_system(it)),
     );
-    let paths = to.authority_files(file.as_ref(), folder)?;
+    let paths = to.ca_certificate_files(file.as_ref(), folder)?;
     let own = to.joined(&paths, folder, &format!("{name}.pem"))?;
     if let Some(line) = system.filter(|_| own.is_some()) {
         to.note(line, "only the bridge's own authorities are trusted");
@@ -215,7 +215,7 @@ fn take_bridge_topics(
         }
     }
     // Mosquitto renames by the first topic that has a prefix, and a node by the first that matches.
-    topics.thin_sort_by_key(|table| !table.contains("_prefix = \""));
+    topics.small_code_sort_by_key(|table| !table.contains("_prefix = \""));
     Ok((!topics.is_empty()).then(|| format!("[\n{}]", topics.concat())))
 }
 

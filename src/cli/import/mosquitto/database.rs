@@ -159,7 +159,8 @@ impl<'a> MosquittoDatabase<'a> {
                 let (port, username, _) =
                     if version == 6 { (chunk.short()?, chunk.short()?, chunk.long()?) } else { (0, 0, 0) };
                 let id = chunk.text(id)?;
-                let (username, may_be_anonymous) = self.user(chunk.bytes(username.into())?)?;
+                let (username, may_be_anonymous) =
+                    self.decode_client_username(chunk.bytes(username.into())?)?;
                 let client = MosquittoStoredClient {
                     expiry_secs,
                     last_packet_id,
@@ -177,7 +178,7 @@ impl<'a> MosquittoDatabase<'a> {
 
     /// Returns the user of the next client, and whether it may have none. Mosquitto 2.0.11 writes the former client's name for
     /// one without a name, and swaps the two bytes of its length each time. So every other such record looks right.
-    fn user(&mut self, written: &'a [u8]) -> Option<(&'a str, bool)> {
+    fn decode_client_username(&mut self, written: &'a [u8]) -> Option<(&'a str, bool)> {
         let (last, follows_nameless) = self.last_user;
         let is_swapped =
             u16::try_from(last.len()).is_ok_and(|it| usize::from(it.swap_bytes()) == written.len());

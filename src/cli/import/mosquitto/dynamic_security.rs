@@ -94,7 +94,7 @@ pub(super) fn translate_dynamic_security(text: &str) -> Result<DynSecTranslation
     let mut file: DynSecFile = serde_json::from_str(text).map_err(unreadable)?;
     // Mosquitto's order of equal priorities changes with each start, so denials come first.
     for role in &mut file.roles {
-        role.acls.thin_sort_by_key(|it| {
+        role.acls.small_code_sort_by_key(|it| {
             (!it.acltype.eq_ignore_ascii_case("subscribeLiteral"), Reverse(it.priority), it.allow)
         });
     }
@@ -123,11 +123,12 @@ pub(super) fn translate_dynamic_security(text: &str) -> Result<DynSecTranslation
             continue;
         }
         let of_groups = memberships.get(&*client.name).into_iter().flatten().copied().filter(|_| index > 0);
-        let own_groups =
-            names_by_priority(client.groups.iter().map(DynSecNameWithPriority::key).chain(of_groups));
+        let own_groups = names_by_priority(
+            client.groups.iter().map(DynSecNameWithPriority::priority_sort_key).chain(of_groups),
+        );
         let holders = std::iter::once(client).chain(own_groups.filter_map(|name| groups.get(name).copied()));
-        let own_roles =
-            holders.flat_map(|it| names_by_priority(it.roles.iter().map(DynSecNameWithPriority::key)));
+        let own_roles = holders
+            .flat_map(|it| names_by_priority(it.roles.iter().map(DynSecNameWithPriority::priority_sort_key)));
         let rules: Vec<&DynSecRule> = own_roles
             .filter_map(|name| roles.get(name))
             .flat_map(|it| &it.acls)
@@ -139,7 +140,7 @@ pub(super) fn translate_dynamic_security(text: &str) -> Result<DynSecTranslation
 }
 
 impl DynSecNameWithPriority {
-    fn key(&self) -> (Option<i64>, &str) {
+    fn priority_sort_key(&self) -> (Option<i64>, &str) {
         (self.priority, &self.name)
     }
 }

@@ -104,7 +104,7 @@ pub(super) fn reorder_acl_like_mosquitto(acl: &str) -> Option<String> {
         return None;
     }
     // Rules for anonymous clients come first, because no line leads back to them.
-    rules.thin_sort_by_key(|it| {
+    rules.small_code_sort_by_key(|it| {
         (it.user.is_none(), it.user.map(|user| user.get(4..).unwrap_or_default().trim()), !it.denies)
     });
     let (mut text, mut last) = ("order first-match\n".to_owned(), "");

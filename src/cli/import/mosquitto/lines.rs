@@ -163,7 +163,7 @@ impl ConfLines {
     }
 
     /// Takes all guards without a counterpart. Returns the first one that is not turned off, with the reason.
-    pub fn take_guard(&mut self) -> Option<(ConfLine, &'static str)> {
+    pub fn take_unsupported_restriction(&mut self) -> Option<(ConfLine, &'static str)> {
         let guards = self
             .0
             .extract_if(.., |line| matches!(line.fate, ConfKeyImportAction::Guard(_)))

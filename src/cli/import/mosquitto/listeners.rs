@@ -178,11 +178,11 @@ impl ImportedListeners {
         let first = lines.0.first().cloned();
         let is_web_socket = take_uses_websocket(lines)?;
         lines
-            .take_guard()
+            .take_unsupported_restriction()
             .map_or(Ok(()), |(line, reason)| Err(ListenerSkipReason::Line(Box::new(line), reason)))?;
         let address = address(lines, defaults.is_local, to)?;
         let tls = tls::translate_listener_tls(lines, address.port(), to)?;
-        let guards = sources.guards(lines, to)?;
+        let guards = sources.take_listener_auth(lines, to)?;
         let entry = ListenerAccess::take(lines, guards, tls.has_client_certificates, (first, defaults), to)?;
         let mountpoint = take_mountpoint(lines, to)?;
         let origins = if is_web_socket { take_websocket_origins(lines, to)? } else { None };
@@ -452,7 +452,7 @@ fn take_websocket_origins(
         to.note(line, "it holds for all listeners with WebSocket. A client that is no browser sends no origin, and is accepted");
         origins.push(toml_quoted(line.first_word()));
     }
-    origins.thin_sort();
+    origins.small_code_sort();
     Ok(lines.into_iter().next().map(|line| (line, format!("[{}]", origins.join(", ")))))
 }
 

@@ -178,7 +178,7 @@ impl MosquittoImportOutput {
     }
 
     /// Returns the files that a `cafile` and a `capath` name. OpenSSL sees only those files of a folder that are named by a hash.
-    pub fn authority_files(
+    pub fn ca_certificate_files(
         &mut self,
         file: Option<&ConfLine>,
         folder: Option<&ConfLine>,

@@ -65,7 +65,7 @@ impl SearchPaths {
             .into_iter()
             .find(|it| is_present_or_unreadable(it))
             .map(|it| absolute(&it));
-        match (named, self.nearby(&path)) {
+        match (named, self.find_near_conf_file(&path)) {
             (Some(named), nearby) => {
                 let is_at_home =
                     |it: &Path| it.ancestors().any(|it| it.canonicalize().is_ok_and(|it| it == self.home));
@@ -87,7 +87,7 @@ impl SearchPaths {
 
     /// Looks for the longest end of a path beside `mosquitto.conf` and one folder higher. That covers the usual volumes:
     /// `/mosquitto/config/passwd` is `passwd`, and `/mosquitto/data` is `../data`.
-    fn nearby(&self, path: &Path) -> Option<PathBuf> {
+    fn find_near_conf_file(&self, path: &Path) -> Option<PathBuf> {
         let names = Vec::from_iter(path.iter().filter(|name| !["/", ".", ".."].iter().any(|it| name == it)));
         let ends =
             (names.len().saturating_sub(16)..names.len()).map(|first| PathBuf::from_iter(&names[first..]));

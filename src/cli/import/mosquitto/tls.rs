@@ -53,7 +53,7 @@ pub(super) fn translate_listener_tls(
     }
 
     let (file, folder) = (lines.take("cafile"), lines.take("capath"));
-    let paths = to.authority_files(file.as_ref(), folder.as_ref())?;
+    let paths = to.ca_certificate_files(file.as_ref(), folder.as_ref())?;
     let mut trusted = Vec::new();
     for path in &paths {
         let line = file.as_ref().or(folder.as_ref()).unwrap_or(&certificate);

@@ -60,7 +60,7 @@ impl AclImportNotes {
             Some((*lines.first()?, format!("{loss}{also}")))
         };
         let mut texts: Vec<_> = self.0.iter().filter_map(text).collect();
-        texts.thin_sort_by_key(|(line, _)| *line);
+        texts.small_code_sort_by_key(|(line, _)| *line);
         texts
     }
 }

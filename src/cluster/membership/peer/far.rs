@@ -30,7 +30,7 @@ impl Peer {
     pub(in crate::cluster::membership) fn set_far(&self, is_far: bool) {
         self.is_near.store(!is_far, Ordering::Relaxed);
         if self.is_far.swap(is_far, Ordering::Relaxed) != is_far {
-            self.end_route();
+            self.end_relay_path();
             self.state.lock().stream.set_delay(Default::default(), false);
         }
     }

@@ -221,7 +221,9 @@ impl RelayedPeers {
         let mut taken = Vec::new();
         if self.any.load(Ordering::Acquire) {
             let mut peers = self.peers.lock();
-            peers.retain(|peer| peer.upgrade().is_some_and(|peer| peer.take_routed(link, &mut taken, now)));
+            peers.retain(|peer| {
+                peer.upgrade().is_some_and(|peer| peer.take_relay_path_frames(link, &mut taken, now))
+            });
             self.any.store(!peers.is_empty(), Ordering::Release);
         }
         taken

@@ -32,7 +32,7 @@ impl ForwardStallReason {
 
 impl Peer {
     /// Returns why forwards to the peer have got no acknowledgement for `patience` and some round trips, if that is so.
-    pub fn stall(&self, patience: Duration, now: Instant) -> Option<ForwardStallReason> {
+    pub fn forward_stall_reason(&self, patience: Duration, now: Instant) -> Option<ForwardStallReason> {
         let state = self.state.lock();
         let link = state.first_link()?;
         let (patience, waiting) =
@@ -57,13 +57,13 @@ impl Peer {
 
     /// Returns the names of the blocks of message bodies in the stream to the peer, the oldest first. The list is empty
     /// unless a backlog is being sent, with progress, over a link that may have little bandwidth.
-    pub(in crate::cluster) fn forwarded_blocks(&self, now: Instant) -> Vec<u64> {
+    pub(in crate::cluster) fn blocks_in_slow_transfer(&self, now: Instant) -> Vec<u64> {
         let mut state = self.state.lock();
         let link = state.link.as_ref().filter(|link| link.is_quiet());
         let advances =
             link.is_some_and(|link| now < state.acknowledged.max(link.started) + STREAM_PROGRESS_ACK_TIMEOUT);
         if !advances
-            || !state.stream.delay().may_be_thin()
+            || !state.stream.delay().may_have_low_bandwidth()
             || state.stream.unsent() == 0
             || state.stream.is_paused
         {

@@ -66,7 +66,7 @@ pub(super) struct ActiveRelayPath {
 impl Peer {
     /// Sets the relayed path to the peer, and whether the peer counts as alive. With `None`, the direct link is used if
     /// there is one. Returns whether the relays have changed.
-    pub fn review_route(
+    pub fn update_relay_path(
         self: &Arc<Peer>,
         route: Option<RelayPath>,
         delay: PathDelay,
@@ -74,7 +74,8 @@ impl Peer {
         now: Instant,
     ) -> bool {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
-        let is_retimed = delay.total() < state.stream.delay().total() && state.next_question().is_some();
+        let is_retimed =
+            delay.total() < state.stream.delay().total() && state.next_position_query().is_some();
         state.stream.set_delay(delay, self.is_far());
         let way = |route: &RelayPath| (route.via.id, route.head.clone(), route.path);
         let is_changed = state.routed.as_ref().map(|routed| way(&routed.route)) != route.as_ref().map(way);
@@ -83,15 +84,15 @@ impl Peer {
         let carrier = route.as_ref().filter(|_| is_changed).map(|route| route.via.clone());
         match (route, &mut state.routed) {
             (None, None) => return false,
-            (None, Some(_)) => state.leave_route(now),
+            (None, Some(_)) => state.leave_relay_path(now),
             (Some(route), Some(routed)) if !is_changed => routed.route = route,
-            (Some(route), _) => state.begin_route(route, now),
+            (Some(route), _) => state.begin_relay_path(route, now),
         }
         state.alive = is_alive;
         self.activity.note_if(|| is_changed || is_retimed);
-        self.note_reached(&state);
+        self.update_reachable_incarnation(&state);
         if !state.is_reachable() {
-            state.stream.confirm_receipts(now, Duration::ZERO, &mut done);
+            state.stream.confirm_overdue_receipts(now, Duration::ZERO, &mut done);
         }
         self.fill(&mut state, now);
         drop(state);
@@ -104,16 +105,16 @@ impl Peer {
     }
 
     /// Stops using the relayed path at once, because it cannot work any more.
-    pub fn end_route(&self) {
+    pub fn end_relay_path(&self) {
         let mut state = self.state.lock();
         if state.routed.is_some() {
-            state.leave_route(crate::machine::clock::now());
-            self.note_reached(&state);
+            state.leave_relay_path(crate::machine::clock::now());
+            self.update_reachable_incarnation(&state);
         }
     }
 
     /// If the peer has a relayed path, returns the incarnation at its end and the node at the end of its first link.
-    pub fn first_hop(&self) -> Option<(IncarnationId, IncarnationId)> {
+    pub fn destination_and_first_relay(&self) -> Option<(IncarnationId, IncarnationId)> {
         let state = self.state.lock();
         state
             .routed
@@ -159,7 +160,7 @@ impl Peer {
     }
 
     /// Handles the peer's answer, on a relayed path, about how much of the stream it has. Sending resumes from there.
-    pub fn handle_position(&self, from: &IncarnationId, position: StreamPositionReply, now: Instant) {
+    pub fn handle_stream_position(&self, from: &IncarnationId, position: StreamPositionReply, now: Instant) {
         let (mut state, mut done) = (self.state.lock(), Vec::new());
         let Some(routed) = &mut state.routed else { return };
         let is_newest = *routed.tokens.end() == position.token;
@@ -181,7 +182,7 @@ impl Peer {
 
     /// Takes the waiting frames for the writer of `link`. Returns `false` if the peer is not reached on this link any
     /// more.
-    pub(super) fn take_routed(
+    pub(super) fn take_relay_path_frames(
         &self,
         link: u64,
         out: &mut Vec<(Arc<RoutedHead>, Vec<u8>)>,
@@ -207,7 +208,7 @@ impl PeerState {
         self.routed.as_ref().map(|routed| &routed.route.via).or(self.link.as_ref())
     }
 
-    fn begin_route(&mut self, route: RelayPath, now: Instant) {
+    fn begin_relay_path(&mut self, route: RelayPath, now: Instant) {
         let mut queue = Vec::new();
         if let Some(former) = self.routed.take().filter(|former| former.route.head.to == route.head.to) {
             copy_handover_and_goodbye_frames(&former.queue, &mut queue);
@@ -227,7 +228,7 @@ impl PeerState {
     }
 
     /// Switches from the relayed path to the direct link, if there is one. Everything unacknowledged is sent again.
-    pub(super) fn leave_route(&mut self, now: Instant) {
+    pub(super) fn leave_relay_path(&mut self, now: Instant) {
         if let Some(routed) = self.routed.take()
             && self.link.as_ref().is_some_and(|link| link.incarnation_id == routed.route.head.to)
         {
@@ -242,22 +243,22 @@ impl PeerState {
 
     /// Asks the peer for its stream position, if that has not been done on this path. A peer in another site is asked
     /// only once there is anything to send, which for most pairs of nodes is never.
-    pub(super) fn ask_if_needed(&mut self, now: Instant) {
+    pub(super) fn query_position_if_needed(&mut self, now: Instant) {
         if let Some(ActiveRelayPath { asked: None, route, .. }) = &self.routed
             && (route.convoy.is_none() || self.stream.last() > 0 || !self.share_reports.is_empty())
         {
-            self.ask(0, now);
+            self.query_stream_position(0, now);
         }
     }
 
-    pub(super) fn ask_if_silent(&mut self, now: Instant) {
-        if let Some((_, times)) = self.next_question().filter(|(due, _)| now >= *due) {
-            self.ask((times + 1).min(POSITION_TIMEOUT_DOUBLINGS_MAX), now);
+    pub(super) fn query_position_if_silent(&mut self, now: Instant) {
+        if let Some((_, times)) = self.next_position_query().filter(|(due, _)| now >= *due) {
+            self.query_stream_position((times + 1).min(POSITION_TIMEOUT_DOUBLINGS_MAX), now);
         }
     }
 
     /// Returns when the peer is asked again for its position, and how often it was asked in vain.
-    pub(super) fn next_question(&self) -> Option<(Instant, u32)> {
+    pub(super) fn next_position_query(&self) -> Option<(Instant, u32)> {
         let Some(ActiveRelayPath { asked: Some((at, times)), answered_in, .. }) = &self.routed else {
             return None;
         };
@@ -266,7 +267,7 @@ impl PeerState {
             None => FIRST_POSITION_QUERY_TIMEOUT + 2 * self.stream.delay().total(),
             Some(_) => self.patience(),
         };
-        let since = if answered_in.is_some() { self.waiting_since() } else { Some(at) };
+        let since = if answered_in.is_some() { self.awaiting_ack_since() } else { Some(at) };
         Some((since?.max(at) + patience * (1 << times), times))
     }
 
@@ -276,10 +277,10 @@ impl PeerState {
         // The cap matters on a fast path, where a late answer came from a fault and says nothing about the next one.
         POSITION_QUERY_TIMEOUT
             + 4 * delay.total()
-            + (4 * self.stream.slowest_answer()).min(64 * delay.round_trip)
+            + (4 * self.stream.slowest_recent_ack()).min(64 * delay.round_trip)
     }
 
-    fn ask(&mut self, times: u32, now: Instant) {
+    fn query_stream_position(&mut self, times: u32, now: Instant) {
         let Some(routed) = &mut self.routed else { return };
         self.last_token += 1;
         (routed.asked, routed.tokens) = (Some((now, times)), *routed.tokens.start()..=self.last_token);
@@ -292,8 +293,8 @@ impl PeerState {
     }
 
     /// Returns the time since which something was sent and nothing was acknowledged.
-    fn waiting_since(&self) -> Option<Instant> {
-        let told = self.share_reports.is_waiting().then_some(self.told_at);
+    fn awaiting_ack_since(&self) -> Option<Instant> {
+        let told = self.share_reports.awaits_confirmation().then_some(self.told_at);
         let since =
             [self.stream.waiting_since(), told, self.letters.waiting_since()].into_iter().flatten().min()?;
         Some(since.max(self.progress))

@@ -28,15 +28,16 @@ impl NamedBacklogs {
         key: u64,
         is_awaited: bool,
     ) -> AppendedJob {
-        let place = self.next_place(&share.into());
+        let place = self.next_backlog_position(&share.into());
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.fresh.entry(share.clone()).or_insert(place);
             unsaved.has_unawaited |= !is_awaited;
         }
-        let (run_bytes, window) = (self.blocks.budget().run_bytes(), self.window_bytes());
+        let (run_bytes, window) =
+            (self.blocks.budget().bytes_per_message_run(), self.in_memory_window_bytes());
         let (has_sealed, is_far_back) = self.change(share, |backlog| {
             backlog.push(GroupBacklogEntry::new(message, key, place));
-            (backlog.has_run_to_seal(window, run_bytes), backlog.has_runs())
+            (backlog.has_run_to_seal(window, run_bytes), backlog.has_messages_in_blocks())
         });
         if has_sealed {
             self.seal(share, window);
@@ -51,7 +52,7 @@ impl NamedBacklogs {
         share: &Arc<SubscriptionFilter>,
         mut takes: impl FnMut(&GroupBacklogEntry) -> bool,
     ) {
-        self.change_group(&share.into(), |NamedBacklog { backlog, lent, .. }| {
+        self.change_named_backlog(&share.into(), |NamedBacklog { backlog, lent, .. }| {
             while backlog.loaded_from(0).next().is_some_and(&mut takes) {
                 lent.extend(backlog.pop().map(|entry| (entry.place, entry)));
             }
@@ -65,12 +66,15 @@ impl NamedBacklogs {
     }
 
     /// Returns a queue's jobs that are with workers or paused, in order.
-    pub fn all_lent(&self, share: &SubscriptionFilter) -> impl Iterator<Item = &GroupBacklogEntry> + use<'_> {
+    pub fn leased_or_paused_jobs(
+        &self,
+        share: &SubscriptionFilter,
+    ) -> impl Iterator<Item = &GroupBacklogEntry> + use<'_> {
         self.groups.get(share).into_iter().flat_map(|group| group.lent.values())
     }
 
     /// Returns how many jobs of all queues are with workers or paused.
-    pub fn lent_count(&self) -> usize {
+    pub fn leased_or_paused_count(&self) -> usize {
         self.groups.values().map(|group| group.lent.len()).sum()
     }
 
@@ -84,13 +88,13 @@ impl NamedBacklogs {
     /// Puts jobs that were taken out for workers back into the backlog, at their original positions.
     pub fn take_back(&mut self, share: &Arc<SubscriptionFilter>, mut places: Vec<u64>) {
         places.sort_unstable();
-        self.change_group(&share.into(), |NamedBacklog { backlog, lent, .. }| {
-            backlog.insert_loose(places.iter().filter_map(|place| lent.remove(place)).collect());
+        self.change_named_backlog(&share.into(), |NamedBacklog { backlog, lent, .. }| {
+            backlog.insert_in_memory(places.iter().filter_map(|place| lent.remove(place)).collect());
         });
     }
 
     /// Replaces the message of a job that is with a worker or paused.
-    pub fn rewrite(&mut self, share: &Arc<SubscriptionFilter>, place: u64, message: Message) {
+    pub fn replace_job_message(&mut self, share: &Arc<SubscriptionFilter>, place: u64, message: Message) {
         let Some(entry) = self.groups.get_mut(share).and_then(|it| it.lent.get_mut(&place)) else { return };
         let former = std::mem::replace(&mut entry.message, Arc::new(message));
         if let Some(unsaved) = &mut self.unsaved {
@@ -100,7 +104,7 @@ impl NamedBacklogs {
     }
 
     /// Moves a job that was taken out for a worker to the end of the backlog `to`, and replaces its message.
-    pub fn transfer(
+    pub fn move_leased_job(
         &mut self,
         from: &SubscriptionFilter,
         place: u64,
@@ -116,7 +120,7 @@ impl NamedBacklogs {
 
     /// Adds the new jobs that are not done yet to the batch that is being collected. Without `with_awaited`, does
     /// nothing if the publishers of all new jobs still wait for their acknowledgements.
-    pub fn note_fresh_jobs(&mut self, with_awaited: bool) {
+    pub fn add_new_jobs_to_batch(&mut self, with_awaited: bool) {
         let Some(unsaved) = self.unsaved.as_mut().filter(|it| with_awaited || it.has_unawaited) else {
             return;
         };
@@ -124,7 +128,7 @@ impl NamedBacklogs {
         for (share, from) in std::mem::take(&mut unsaved.fresh) {
             let Some(NamedBacklog { backlog, lent, .. }) = self.groups.get_mut(&share) else { continue };
             let lent = lent.range_mut(from..).map(|(_, entry)| entry);
-            let fresh = lent.chain(backlog.loose_mut(backlog.index_of(from)));
+            let fresh = lent.chain(backlog.in_memory_entries_mut(backlog.index_of(from)));
             fresh
                 .filter(|entry| entry.on_disk.is_none())
                 .for_each(|entry| unsaved.add((&share).into(), entry));

@@ -47,16 +47,18 @@ impl BacklogKey {
             BacklogKey::Records(part) => &**part,
         };
         let text = format!("{HISTORY_BACKLOG_KEY_PREFIX}{history}/{recorder:x}/{track:x}/{born:x}/{copy:x}");
-        Arc::new(TopicFilter::parse(&text).map_or_else(|_| BacklogKey::before_records(), Into::into))
+        Arc::new(
+            TopicFilter::parse(&text).map_or_else(|_| BacklogKey::history_keys_lower_bound(), Into::into),
+        )
     }
 
     /// Returns a stored key that sorts before the keys of all histories.
-    pub fn before_records() -> SubscriptionFilter {
+    pub fn history_keys_lower_bound() -> SubscriptionFilter {
         TopicFilter::parse(HISTORY_BACKLOG_KEY_PREFIX).expect("it is a filter").into()
     }
 
     /// Returns whether a stored key belongs to a history.
-    pub fn is_of_records(stored: &str) -> bool {
+    pub fn is_history_key(stored: &str) -> bool {
         stored.starts_with(HISTORY_BACKLOG_KEY_PREFIX)
     }
 }

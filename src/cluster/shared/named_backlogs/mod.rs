@@ -146,7 +146,7 @@ impl NamedBacklogs {
     /// Assigns a message the next position in its group's backlog, unless it has a position.
     pub fn place(&mut self, kept: &mut SharedMessage) {
         if kept.entry.place == 0 {
-            kept.entry.place = self.next_place(&(&kept.share).into());
+            kept.entry.place = self.next_backlog_position(&(&kept.share).into());
         }
     }
 
@@ -158,16 +158,16 @@ impl NamedBacklogs {
         group.returned_through = group.returned_through.max(kept.entry.place);
     }
 
-    fn next_place(&mut self, key: &BacklogKey) -> u64 {
-        self.group(key).free_places.next().unwrap_or_else(|| {
+    fn next_backlog_position(&mut self, key: &BacklogKey) -> u64 {
+        self.backlog_or_default(key).free_places.next().unwrap_or_else(|| {
             let first = self.last_place + 1;
             self.last_place += BACKLOG_POSITIONS_RESERVED;
-            self.group(key).free_places = first + 1..first + BACKLOG_POSITIONS_RESERVED;
+            self.backlog_or_default(key).free_places = first + 1..first + BACKLOG_POSITIONS_RESERVED;
             first
         })
     }
 
-    fn group(&mut self, key: &BacklogKey) -> &mut NamedBacklog {
+    fn backlog_or_default(&mut self, key: &BacklogKey) -> &mut NamedBacklog {
         get_or_create_backlog((&mut self.groups, &mut self.parts), key)
     }
 
@@ -181,18 +181,22 @@ impl NamedBacklogs {
         share: &Arc<SubscriptionFilter>,
         change: impl FnOnce(&mut Backlog<GroupBacklogEntry>) -> T,
     ) -> T {
-        self.change_at(&share.into(), change)
+        self.change_backlog_entries(&share.into(), change)
     }
 
-    fn change_at<T>(
+    fn change_backlog_entries<T>(
         &mut self,
         key: &BacklogKey,
         change: impl FnOnce(&mut Backlog<GroupBacklogEntry>) -> T,
     ) -> T {
-        self.change_group(key, |group| change(&mut group.backlog))
+        self.change_named_backlog(key, |group| change(&mut group.backlog))
     }
 
-    fn change_group<T>(&mut self, key: &BacklogKey, change: impl FnOnce(&mut NamedBacklog) -> T) -> T {
+    fn change_named_backlog<T>(
+        &mut self,
+        key: &BacklogKey,
+        change: impl FnOnce(&mut NamedBacklog) -> T,
+    ) -> T {
         let group = get_or_create_backlog((&mut self.groups, &mut self.parts), key);
         let is_owed = matches!(key, BacklogKey::Owed(_));
         let size = |backlog: &Backlog<_>| if is_owed { (backlog.len(), backlog.bytes()) } else { (0, 0) };
@@ -218,7 +222,7 @@ impl NamedBacklogs {
     /// Reserves a backlog position and an entry on disk for a message that a member has. The caller writes the entry
     /// with the current batch.
     pub fn reserve(&mut self, share: &Arc<SubscriptionFilter>) -> StoredGroupBacklogEntry {
-        let place = self.next_place(&share.into());
+        let place = self.next_backlog_position(&share.into());
         let unsaved = self.unsaved.get_or_insert_default();
         StoredGroupBacklogEntry { place, on_disk: unsaved.restore(unsaved.last + 1) }
     }
@@ -231,36 +235,38 @@ impl NamedBacklogs {
 
     fn insert_at(&mut self, key: &BacklogKey, mut entry: GroupBacklogEntry) -> bool {
         if entry.place == 0 {
-            entry.place = self.next_place(key);
+            entry.place = self.next_backlog_position(key);
         }
         if let Some(unsaved) = self.unsaved.as_mut().filter(|_| entry.on_disk.is_none()) {
             unsaved.add(key.clone(), &mut entry);
         }
-        let (run_bytes, window) = (self.blocks.budget().run_bytes(), self.window_bytes());
-        let is_long = self.change_at(key, |backlog| {
-            backlog.insert_loose(vec![entry]);
+        let (run_bytes, window) =
+            (self.blocks.budget().bytes_per_message_run(), self.in_memory_window_bytes());
+        let is_long = self.change_backlog_entries(key, |backlog| {
+            backlog.insert_in_memory(vec![entry]);
             backlog.has_run_to_seal(window, run_bytes)
         });
         if is_long {
-            self.seal_at(key, window);
+            self.seal_backlog_into_blocks(key, window);
         }
         is_long
     }
 
     /// Returns how many bytes at the front of a backlog stay in memory. Messages that were just loaded fit within them.
-    fn window_bytes(&self) -> usize {
-        4 * self.blocks.budget().run_bytes()
+    fn in_memory_window_bytes(&self) -> usize {
+        4 * self.blocks.budget().bytes_per_message_run()
     }
 
     /// Moves a backlog's messages out of memory into blocks, except for the first `window` bytes.
     pub fn seal(&mut self, share: &Arc<SubscriptionFilter>, window: usize) {
-        self.seal_at(&share.into(), window);
+        self.seal_backlog_into_blocks(&share.into(), window);
     }
 
-    fn seal_at(&mut self, key: &BacklogKey, window: usize) {
+    fn seal_backlog_into_blocks(&mut self, key: &BacklogKey, window: usize) {
         let blocks = self.blocks.clone();
-        let sealed = self
-            .change_at(key, |backlog| backlog.seal((0, window), &blocks, true, InstantWallConverter::read()));
+        let sealed = self.change_backlog_entries(key, |backlog| {
+            backlog.seal((0, window), &blocks, true, InstantWallConverter::read())
+        });
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(sealed);
         }
@@ -288,7 +294,7 @@ impl NamedBacklogs {
 
     /// Removes the messages in these sorted ranges of positions, because a keeper has taken them over. A backlog for
     /// which `stays` returns `true` keeps its messages.
-    pub fn remove_places(
+    pub fn remove_position_ranges(
         &mut self,
         places: &[RangeInclusive<u64>],
         stays: impl Fn(&SubscriptionFilter) -> bool,
@@ -298,7 +304,7 @@ impl NamedBacklogs {
         let goes =
             |key: &BacklogKey| !places.is_empty() && !matches!(key, BacklogKey::Owed(share) if stays(share));
         for key in self.keys().into_iter().filter(goes) {
-            self.change_group(&key, |NamedBacklog { backlog, lent, .. }| {
+            self.change_named_backlog(&key, |NamedBacklog { backlog, lent, .. }| {
                 lent.retain(|place, _| !is_taken(*place));
                 // Usually the whole backlog was taken over. Removing from the front avoids decoding the paged-out runs.
                 let oldest = backlog.first_number().filter(|first| is_taken(*first)).and_then(range_from);
@@ -344,7 +350,7 @@ impl NamedBacklogs {
             }
             self.change(share, |backlog| {
                 backlog.retain_stubs(|it| it.is(run), |_| false);
-                backlog.insert_loose(entries);
+                backlog.insert_in_memory(entries);
             });
         }
         is_needed
@@ -358,7 +364,7 @@ impl NamedBacklogs {
     /// Notes that a group has no member. Its backlog is lost at `ends_at`, unless an earlier call has said when.
     pub fn note_no_member(&mut self, share: &Arc<SubscriptionFilter>, ends_at: Instant, now: Instant) {
         if self.groups.get_mut(share).is_some_and(|group| *group.ends_at.get_or_insert(ends_at) <= now) {
-            let [returned, lost] = self.change_group(
+            let [returned, lost] = self.change_named_backlog(
                 &share.into(),
                 |NamedBacklog { backlog, returned_through: last, .. }| {
                     let all = [0..=*last, *last + 1..=u64::MAX].map(|places| backlog.publishes(places));
@@ -366,12 +372,12 @@ impl NamedBacklogs {
                     all
                 },
             );
-            self.blocks.note_exit(
+            self.blocks.note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::NoMember),
                 BacklogReceiver::Group(share),
                 || returned,
             );
-            self.blocks.note_exit(
+            self.blocks.note_messages_removed(
                 BacklogRemovalReason::Loss(LossReason::NoMember),
                 BacklogReceiver::Group(share),
                 || lost,
@@ -381,7 +387,7 @@ impl NamedBacklogs {
     }
 
     /// Keeps a group's backlog at least until then, because this node may not know its members yet.
-    pub fn await_member(&mut self, share: &SubscriptionFilter, until: Instant) {
+    pub fn keep_for_member_until(&mut self, share: &SubscriptionFilter, until: Instant) {
         self.groups
             .get_mut(share)
             .into_iter()
@@ -416,9 +422,9 @@ impl NamedBacklogs {
                     _ = self.insert_at(key, GroupBacklogEntry::new(entry.message, entry.key, 0))
                 }
                 BacklogItem::Stub(first) => {
-                    let mut stubs = first.with_following(&mut items);
-                    stubs.iter_mut().for_each(|stub| stub.number = self.next_place(key));
-                    self.change_at(key, |backlog| backlog.push_stubs(stubs));
+                    let mut stubs = first.collect_consecutive(&mut items);
+                    stubs.iter_mut().for_each(|stub| stub.number = self.next_backlog_position(key));
+                    self.change_backlog_entries(key, |backlog| backlog.push_stubs(stubs));
                 }
             }
         }
@@ -434,10 +440,10 @@ impl NamedBacklogs {
             ..entry
         });
         let entries = entries.collect();
-        self.group(key).saved = SavedMessageRuns::of(&runs);
-        self.change_at(key, |backlog| {
+        self.backlog_or_default(key).saved = SavedMessageRuns::of(&runs);
+        self.change_backlog_entries(key, |backlog| {
             runs.into_iter().for_each(|run| backlog.insert_run(run));
-            backlog.insert_loose(entries);
+            backlog.insert_in_memory(entries);
         });
     }
 
@@ -460,7 +466,10 @@ impl NamedBacklogs {
         for key in keys {
             let NamedBacklog { backlog, lent, .. } =
                 get_or_create_backlog((&mut self.groups, &mut self.parts), &key);
-            backlog.loose_mut(0).chain(lent.values_mut()).for_each(|entry| unsaved.add(key.clone(), entry));
+            backlog
+                .in_memory_entries_mut(0)
+                .chain(lent.values_mut())
+                .for_each(|entry| unsaved.add(key.clone(), entry));
             unsaved.groups.insert(key);
         }
         unsaved.resends_runs = true;
@@ -473,7 +482,7 @@ impl NamedBacklogs {
                 + it.added.len()
                 + it.groups.len()
                 + it.fresh.len()
-                + self.tracks.open_pages()
+                + self.tracks.open_page_count()
         })
     }
 
@@ -522,7 +531,7 @@ impl UnsavedBacklogs {
     fn add(&mut self, key: BacklogKey, entry: &mut GroupBacklogEntry) {
         let number = entry.on_disk.as_ref().and_then(|place| place.0.number()).unwrap_or_else(|| {
             self.last += 1;
-            entry.on_disk = Some(Arc::new(DiskEntryHandle(self.place_with(self.last))));
+            entry.on_disk = Some(Arc::new(DiskEntryHandle(self.disk_entry_handle(self.last))));
             self.last
         });
         let entry = GroupBacklogEntry::new(entry.message.clone(), entry.key, entry.place);
@@ -533,10 +542,10 @@ impl UnsavedBacklogs {
     fn restore(&mut self, number: u64) -> MessageDiskCopySlot {
         self.last = self.last.max(number);
         self.last_written = self.last;
-        self.place_with(number)
+        self.disk_entry_handle(number)
     }
 
-    fn place_with(&self, number: u64) -> MessageDiskCopySlot {
+    fn disk_entry_handle(&self, number: u64) -> MessageDiskCopySlot {
         let on_disk = MessageDiskCopySlot::default();
         on_disk.set(number, &self.unneeded);
         on_disk

@@ -37,8 +37,13 @@ impl NamedBacklogs {
         client: &str,
         message: &ApplicationMessage<'_>,
     ) {
-        self.tracks.follow_time(clock::moved_us());
-        if self.tracks.record((history, self.blocks.budget().run_bytes()), (recorder, now), client, message) {
+        self.tracks.handle_time_shift(clock::moved_us());
+        if self.tracks.record(
+            (history, self.blocks.budget().bytes_per_message_run()),
+            (recorder, now),
+            client,
+            message,
+        ) {
             self.close_pages();
         }
     }
@@ -59,12 +64,12 @@ impl NamedBacklogs {
     /// Takes a history's track whose records lie in the future since the clock was set back, with the microseconds by
     /// which it is ahead. See [`Tracks::take_misdated`](crate::history::HistoryTracks::take_misdated).
     pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryTrackPages>, u64)> {
-        self.tracks.follow_time(clock::moved_us());
+        self.tracks.handle_time_shift(clock::moved_us());
         self.tracks.take_misdated(earliest, now).inspect(|_| self.close_pages())
     }
 
     /// Joins the small pages of the history backlogs that get no further records, and moves them into blocks.
-    pub fn join_pages_of_ended_tracks(&mut self) {
+    pub fn join_pages_of_ended_recordings(&mut self) {
         let has_small_pages = |it: &Backlog<GroupBacklogEntry>| {
             it.loose().back().is_some_and(|last| is_unjoined_history_page(it, last))
         };
@@ -77,7 +82,7 @@ impl NamedBacklogs {
     /// Joins consecutive small pages of a history's backlog, and moves them into a block. A joined page gets the
     /// position of its last small page: a keeper that has taken over that position has had all of them.
     fn join_pages(&mut self, key: &Arc<HistoryTrackPages>) {
-        let (small, has_tombstone) = self.change_at(&key.into(), |backlog| {
+        let (small, has_tombstone) = self.change_backlog_entries(&key.into(), |backlog| {
             let sealed_through = backlog.runs().next_back().map_or(0, MessageRun::last);
             let small =
                 backlog.take_if(|entry| entry.place > sealed_through && page_of(entry).ended().is_none());
@@ -90,10 +95,10 @@ impl NamedBacklogs {
                     last.place,
                 )
             });
-            backlog.insert_loose(joined.collect());
+            backlog.insert_in_memory(joined.collect());
             (small, history_deleted_up_to(backlog).is_some())
         });
-        self.seal_at(&key.into(), usize::from(has_tombstone));
+        self.seal_backlog_into_blocks(&key.into(), usize::from(has_tombstone));
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(small);
         }
@@ -178,7 +183,7 @@ impl NamedBacklogs {
 
     /// Returns the timestamps between which a history's backlog has records: from the last deleted record, or the start
     /// of the recording, to the newest record.
-    pub fn stamps_of(&self, key: &HistoryTrackPages) -> Option<(u64, u64)> {
+    pub fn history_time_range(&self, key: &HistoryTrackPages) -> Option<(u64, u64)> {
         let backlog = self.pages(key)?;
         let sealed =
             backlog.runs().next_back().map(|run| decode_last_record_stamp(run.last_encoded_delivery()));
@@ -197,7 +202,9 @@ impl NamedBacklogs {
         let Some(StoredHistoryPage { last, place, .. }) = self.oldest_page(key) else { return 0 };
         let bytes = |shares: &NamedBacklogs| shares.pages(key).map_or(0, Backlog::bytes);
         let (before, mut ended) = (bytes(self), Vec::new());
-        self.change_at(&key.into(), |backlog| backlog.remove_through(place, |entry| ended.push(entry)));
+        self.change_backlog_entries(&key.into(), |backlog| {
+            backlog.remove_through(place, |entry| ended.push(entry))
+        });
         self.insert_page(key, HistoryPage::tombstone(now), last, place);
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.replaced.extend(ended);
@@ -206,9 +213,9 @@ impl NamedBacklogs {
     }
 
     /// Empties a history's backlog that has only the tombstone of its deleted records left.
-    pub fn end_tombstone(&mut self, key: &Arc<HistoryTrackPages>) {
+    pub fn drop_lone_history_tombstone(&mut self, key: &Arc<HistoryTrackPages>) {
         if self.oldest_page(key).is_none() {
-            self.change_at(&key.into(), |backlog| backlog.remove_through(u64::MAX - 1, drop));
+            self.change_backlog_entries(&key.into(), |backlog| backlog.remove_through(u64::MAX - 1, drop));
         }
     }
 }
@@ -217,7 +224,7 @@ impl NamedBacklogs {
 /// so the count is known even if the block is lost.
 fn wrap_page_in_message(page: HistoryPage) -> Arc<Message> {
     let name = PublishId { origin: 0, number: page.records() as u64 };
-    let mut message = Message::of_row(page.0, clock::now());
+    let mut message = Message::from_sink_row(page.0, clock::now());
     message.publish = Some(name);
     Arc::new(message)
 }

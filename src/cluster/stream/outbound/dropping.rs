@@ -26,15 +26,19 @@ impl ForwardStream {
         let (messages, bytes) =
             if lenient { (2 * messages + LIVE_PEER_EXTRA_MESSAGES, 2 * bytes) } else { (messages, bytes) };
         let mut dropped = 0;
-        while (self.waiting().0 > messages || self.waiting().1 > bytes) && !self.is_empty() {
-            dropped += self.lose_through(self.first, done);
+        while (self.unacked_count_and_bytes().0 > messages || self.unacked_count_and_bytes().1 > bytes)
+            && !self.is_empty()
+        {
+            dropped += self.drop_unaccepted_through(self.first, done);
         }
         dropped
     }
 
     /// Drops the oldest forwards until at least `bytes` bytes are freed. Returns how many messages were dropped.
     pub fn give_up(&mut self, bytes: usize, done: &mut Vec<Receipt>) -> u64 {
-        self.log.last_within(self.first, bytes).map_or(0, |last| self.lose_through(last, done))
+        self.log
+            .position_after_bytes(self.first, bytes)
+            .map_or(0, |last| self.drop_unaccepted_through(last, done))
     }
 
     /// Drops all forwards. Returns those that were not accepted.
@@ -49,10 +53,10 @@ impl ForwardStream {
     /// Drops at least `bytes` of the oldest forwards, including accepted ones that are still kept. Returns the dropped
     /// publishes for non-shared subscriptions. Those for shared subscriptions go to other members.
     pub fn free(&mut self, bytes: usize, done: &mut Vec<Receipt>) -> CountedPublishIds {
-        let last = self.log.last_within(0, bytes).unwrap_or_default();
+        let last = self.log.position_after_bytes(0, bytes).unwrap_or_default();
         let lost = self.log.publishes_if(0..=last, Forward::is_plain);
         match last >= self.first {
-            true => _ = self.lose_through(last, done),
+            true => _ = self.drop_unaccepted_through(last, done),
             false => self.drop_accepted(last),
         }
         self.dropped = CountedPublishIds::default();
@@ -60,9 +64,9 @@ impl ForwardStream {
     }
 
     /// Reports the forwards for the node `to` that were dropped for a limit or their age as possibly lost.
-    pub fn note_loss(&mut self, reason: LossReason, to: &str) {
+    pub fn report_dropped_as_lost(&mut self, reason: LossReason, to: &str) {
         let dropped = std::mem::take(&mut self.dropped);
-        self.charge.budget().blocks().note_exit(
+        self.charge.budget().blocks().note_messages_removed(
             BacklogRemovalReason::PossibleLoss(reason),
             BacklogReceiver::Node(to),
             || dropped,
@@ -79,12 +83,12 @@ impl ForwardStream {
     /// the others.
     pub fn tidy(&mut self, reachable: bool, now: Instant, done: &mut Vec<Receipt>) -> u64 {
         let old = (!reachable).then(|| self.log.last_older_than(self.first, self.limits.age, now)).flatten();
-        let aged = old.map_or(0, |last| self.lose_through(last, done));
+        let aged = old.map_or(0, |last| self.drop_unaccepted_through(last, done));
         if self.has_expiring {
             // Messages in flight are not checked.
             self.drop_expired(if reachable { self.first.max(self.sent + 1) } else { self.first }, now);
         }
-        self.go_on(done);
+        self.advance_past_dropped(done);
         aged
     }
 
@@ -117,7 +121,7 @@ impl ForwardStream {
                 self.expired += 1;
                 self.note_dropped(&mut forward);
             }
-            self.recount();
+            self.recount_accepted();
         }
         self.has_expiring = self.log.loose().iter().any(|forward| forward.message.expires_at.is_some());
     }
@@ -147,20 +151,20 @@ impl ForwardStream {
         let first = self.first;
         if std::mem::take(&mut self.void) > 0 {
             self.log.take_if(|forward| forward.sequence < first && !forward.is_plain());
-            self.recount();
+            self.recount_accepted();
         }
     }
 
     /// Drops all forwards up to `last`, which the destination has not accepted. Returns how many the destination will
     /// not get.
-    fn lose_through(&mut self, last: u64, done: &mut Vec<Receipt>) -> u64 {
+    fn drop_unaccepted_through(&mut self, last: u64, done: &mut Vec<Receipt>) -> u64 {
         self.drop_accepted(self.first - 1);
         self.dropped.add(&self.log.publishes_if(0..=last, Forward::is_plain));
         let (before, mut dropped) = (self.log.len(), Vec::new());
         self.log.backlog.remove_through(last, |forward| dropped.push(forward));
         dropped.iter_mut().for_each(|forward| self.note_dropped(forward));
         (self.first, self.accepted) = (last + 1, (0, 0));
-        self.go_on(done);
+        self.advance_past_dropped(done);
         (before - self.log.len()) as u64
     }
 

@@ -19,11 +19,11 @@ impl ForwardStream {
         let budget = blocks.budget();
         let window = if is_reachable { budget.window_bytes() + self.under_way } else { 0 };
         let is_slow = || self.is_late() || self.log.age_from(0, now) >= FORWARD_RELEASE_TIMEOUT;
-        if self.log.has_run_to_seal(window, budget.run_bytes()) && is_slow() {
+        if self.log.has_run_to_seal(window, budget.bytes_per_message_run()) && is_slow() {
             self.drop_accepted_shares();
             self.log.backlog.unload(|_| !is_reachable);
             self.log.seal((self.first, window), &blocks);
-            self.recount();
+            self.recount_accepted();
         }
         self.log.backlog.charge(&blocks);
         if is_reachable {
@@ -34,8 +34,10 @@ impl ForwardStream {
     /// Wakes the task that loads paged-out forwards, if any are to be sent soon.
     #[inline]
     pub fn ask_for_run(&self) {
-        if self.log.has_runs() && self.log.wants_load(self.next_to_send(), self.window()) {
-            self.charge.budget().want_load();
+        if self.log.has_messages_in_blocks()
+            && self.log.wants_load(self.next_to_send(), self.paging_window_bytes())
+        {
+            self.charge.budget().request_page_in();
         }
     }
 
@@ -50,7 +52,7 @@ impl ForwardStream {
 
     /// Returns the next run of paged-out forwards that must be loaded for sending. Each run is returned once.
     pub fn poll_load(&mut self) -> Option<MessageRun> {
-        let (from, window) = (self.next_to_send(), self.window());
+        let (from, window) = (self.next_to_send(), self.paging_window_bytes());
         self.log.backlog.poll_load(from, window)
     }
 
@@ -58,7 +60,7 @@ impl ForwardStream {
     pub fn handle_loaded(&mut self, run: &MessageRun, forwards: Vec<Forward>) -> bool {
         self.has_expiring |= forwards.iter().any(|forward| forward.message.expires_at.is_some());
         let is_needed = self.log.backlog.handle_loaded(run, forwards);
-        self.recount();
+        self.recount_accepted();
         is_needed
     }
 
@@ -67,14 +69,14 @@ impl ForwardStream {
         let from = self.next_to_send();
         let is_expired = |run: &MessageRun| run.first() >= from && run.is_expired(clocks, steps);
         self.expired += self.log.backlog.retain_stubs(is_expired, |_| false) as u64;
-        self.recount();
+        self.recount_accepted();
     }
 
     fn next_to_send(&self) -> u64 {
         self.first.max(self.sent + 1)
     }
 
-    fn window(&self) -> usize {
+    fn paging_window_bytes(&self) -> usize {
         self.charge.budget().blocks().budget().window_bytes()
     }
 }

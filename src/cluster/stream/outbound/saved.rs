@@ -17,7 +17,7 @@ impl ForwardStream {
         let from = self.saved + 1;
         let sealed = self.log.runs().next_back().map_or(0, MessageRun::last);
         let accepted = std::mem::take(&mut self.is_overdue).then_some(self.first - 1);
-        let late = self.unsaved_late(sealed).last().map(|forward| forward.sequence);
+        let late = self.unsaved_delayed_forwards(sealed).last().map(|forward| forward.sequence);
         let released = self.log.first_number().map_or(self.last, |oldest| oldest - 1);
         let wanted = Some(self.to_store).filter(|last| *last >= self.first);
         self.saved = self.saved.max(sealed).max(late.max(accepted).max(wanted).unwrap_or(0)).max(released);
@@ -32,7 +32,7 @@ impl ForwardStream {
 
     /// Returns the copy numbers of the shared-subscription messages whose publishers wait until this node has stored
     /// them.
-    pub fn awaited_copies(&self) -> impl Iterator<Item = u64> {
+    pub fn shared_copies_awaiting_save(&self) -> impl Iterator<Item = u64> {
         let forward = |(sequence, _): &(u64, Receipt)| {
             self.log.loose().get(self.log.index_of(*sequence)).filter(|it| it.sequence == *sequence)
         };
@@ -42,7 +42,7 @@ impl ForwardStream {
 
     /// Returns the unaccepted, unstored forwards after the position `after`, up to the first one for which a publisher
     /// waits.
-    fn unsaved_late(&self, after: u64) -> impl Iterator<Item = &Forward> {
+    fn unsaved_delayed_forwards(&self, after: u64) -> impl Iterator<Item = &Forward> {
         let from = self.first.max(self.saved.max(after) + 1);
         self.log.loose().range(self.log.index_of(from)..).take_while(|forward| forward.receipt.is_none())
     }
@@ -54,7 +54,7 @@ impl ForwardStream {
 
     /// Marks the accepted forwards to be stored if the destination is unreachable, or is late in allowing their
     /// deletion.
-    pub fn review_accepted(&mut self, is_reachable: bool, now: Instant) {
+    pub fn mark_accepted_to_save_if_due(&mut self, is_reachable: bool, now: Instant) {
         // Waits much longer on a low-bandwidth network. The destination's replica only lags there, and replicating the
         // forwards from here, too, would slow it down further.
         let patience = FORWARD_RELEASE_TIMEOUT * if self.delay().is_thin { 600 } else { 1 }
@@ -78,7 +78,7 @@ impl ForwardStream {
 
     /// Returns about how many changes [`ForwardStream::save`] would report. It is 0 only if there are none.
     pub fn unsaved(&self) -> usize {
-        let late = self.unsaved_late(0).count();
+        let late = self.unsaved_delayed_forwards(0).count();
         self.log.unsaved()
             + late
             + if late > 0 || self.is_overdue { self.unsaved_accepted().count() } else { 0 }
@@ -148,7 +148,7 @@ mod tests {
         push(&mut stream, "waits", Some(receipt(1)));
         push(&mut stream, "c", None);
         assert_eq!(save(&mut stream), "1 a, 2 b");
-        stream.confirm_receipts(now, Duration::ZERO, &mut Vec::new());
+        stream.confirm_overdue_receipts(now, Duration::ZERO, &mut Vec::new());
         assert_eq!(save(&mut stream), "1 a, 2 b, 3 waits, 4 c");
         stream.handle_ack(2, 2, now, &mut Vec::new());
         assert_eq!(save(&mut stream), "3 waits, 4 c");
@@ -169,16 +169,16 @@ mod tests {
         let message = || Arc::new(Message::new(Topic::new("t").unwrap(), ""));
         let publication = PublishNumberAndStamp { number: 0, retained: None };
         stream.push(publication, message(), None, Some(receipt(1)), now);
-        stream.confirm_last(&mut done);
+        stream.unblock_last_publisher(&mut done);
         assert!(done.is_empty());
         let saved = stream.save(|_, _| {});
         stream.push(publication, message(), None, Some(receipt(2)), now);
-        stream.confirm_last(&mut done);
+        stream.unblock_last_publisher(&mut done);
         stream.confirm_stored(saved, &mut done);
         assert_eq!(done.iter().map(|receipt| receipt.slot).collect::<Vec<_>>(), [1]);
         // The disk fails.
         budget.wait_for_storage(false);
-        stream.confirm_receipts(now, Duration::ZERO, &mut done);
+        stream.confirm_overdue_receipts(now, Duration::ZERO, &mut done);
         assert_eq!(done.iter().map(|receipt| receipt.slot).collect::<Vec<_>>(), [1, 2]);
     }
 }

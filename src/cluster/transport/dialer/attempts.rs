@@ -23,7 +23,7 @@ pub enum DialUrgency {
 impl DialUrgency {
     /// Returns the pauses between attempts. They are short for live members, so that links return soon after an
     /// outage.
-    fn rests(self) -> Backoff {
+    fn dial_backoff(self) -> Backoff {
         Backoff::from_millis(
             100,
             match self {
@@ -119,7 +119,7 @@ impl DialAttempts {
     }
 
     /// Returns whether the last attempt led to this node itself.
-    pub fn is_itself(&self) -> bool {
+    pub fn has_dialled_self(&self) -> bool {
         self.itself
     }
 
@@ -135,12 +135,12 @@ impl DialAttempts {
 
     /// Returns the earliest time for the next attempt.
     pub fn due(&self) -> Instant {
-        self.ended.map_or(self.not_before, |at| self.not_before.max(at + self.rest()))
+        self.ended.map_or(self.not_before, |at| self.not_before.max(at + self.pause_before_retry()))
     }
 
-    fn rest(&self) -> Duration {
+    fn pause_before_retry(&self) -> Duration {
         let for_network = Backoff { first: self.pause, longest: 32 * self.pause };
-        (self.urgency.rests().pause(self.failures.max(1))
+        (self.urgency.dial_backoff().pause(self.failures.max(1))
             + for_network.pause(self.failures.saturating_add(1)))
         .mul_f64(self.jitter)
     }

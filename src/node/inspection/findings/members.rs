@@ -9,11 +9,14 @@ use crate::thin::CollectBTree;
 impl HealthFindings<'_> {
     /// Finds nodes that are in each other's way. This is the cause of other findings, so it comes first.
     pub(super) fn conflicts(&mut self) {
-        if let Some(twice) = self.named(|it| &it.same_name) {
+        if let Some(twice) = self.join_reported_names(|it| &it.same_name) {
             let advice = "One of them probably runs from a copy of a data directory: stop it, and have it join with an empty one.";
             self.add(true, guide::SAME_NAME, format!("Two nodes have the same name: {twice}."), advice);
         }
-        let Some(hosts) = self.named(|it| &it.other_cluster).filter(|_| !self.view.stranded) else { return };
+        let Some(hosts) = self.join_reported_names(|it| &it.other_cluster).filter(|_| !self.view.stranded)
+        else {
+            return;
+        };
         let text = match &self.view.nodes[..] {
             [_] => {
                 format!("This node is alone, and another cluster takes it for a member: the one on {hosts}.")
@@ -28,7 +31,7 @@ impl HealthFindings<'_> {
         self.add(true, guide::OTHER_CLUSTER, text, advice);
     }
 
-    pub(super) fn clocks(&mut self) {
+    pub(super) fn add_clock_findings(&mut self) {
         let Some((_, nodes)) = self.sum(|it| it.wrong_clock_ms.is_some().into()) else { return };
         let worst =
             self.reports().filter_map(|it| it.wrong_clock_ms).max_by_key(|it| it.unsigned_abs()).unwrap_or(0);
@@ -43,7 +46,7 @@ impl HealthFindings<'_> {
     }
 
     /// Returns the entries of a list in all reports, as a part of a sentence.
-    fn named(&self, list: fn(&NodeReport) -> &Vec<String>) -> Option<String> {
+    fn join_reported_names(&self, list: fn(&NodeReport) -> &Vec<String>) -> Option<String> {
         names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())
     }
 
@@ -115,7 +118,7 @@ impl HealthFindings<'_> {
                 "Other nodes relay the messages: check the network and the firewalls between the two.",
             );
         }
-        if let Some(unlinked) = self.named(|it| &it.unlinked_by_nat) {
+        if let Some(unlinked) = self.join_reported_names(|it| &it.unlinked_by_nat) {
             let advice = "They lose each other if the nodes in between fail: forward the cluster port to one of them, and set its advertise_cluster.";
             self.add(
                 false,
@@ -163,7 +166,7 @@ impl HealthFindings<'_> {
 
 /// Returns the name of a node, with its address unless the name has that.
 fn node_name_with_address(node: &NodeOverview) -> String {
-    match node.address.as_ref().filter(|it| NodeOverview::adds_to_name(&node.name, it)) {
+    match node.address.as_ref().filter(|it| NodeOverview::address_adds_to_name(&node.name, it)) {
         Some(address) => format!("{} ({address})", node.name),
         None => node.name.clone(),
     }

@@ -28,7 +28,7 @@ impl InfluxLineFormat {
     pub(super) fn of(keys: &InfluxKeys, sink: &str) -> Result<InfluxLineFormat, String> {
         let name = keys.measurement.as_deref().unwrap_or(sink);
         let measurement = RowTemplate::parse(name)?;
-        let example = measurement.example("x");
+        let example = measurement.fill_all_with("x");
         if append_measurement(&mut String::new(), &example).is_err() || example.contains('$') {
             return Err(format!(
                 "measurement {name:?} is not a plain name, or a template such as \"${{kind}}\""
@@ -36,7 +36,7 @@ impl InfluxLineFormat {
         }
         let renamed = keys.field_names.iter().flatten().map(|(field, name)| {
             let template = RowTemplate::parse(name)?;
-            append_name(&mut String::new(), &template.example("x"))
+            append_name(&mut String::new(), &template.fill_all_with("x"))
                 .map_err(|it| format!("field_names: {it}"))?;
             Ok((field.clone(), template))
         });

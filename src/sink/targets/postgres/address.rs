@@ -102,8 +102,9 @@ impl PostgresServers {
         let count = self.0.get_hosts().len();
         let is_random = self.0.get_load_balance_hosts() == LoadBalanceHosts::Random;
         let first = if is_random { getrandom::u32().unwrap_or_default() as usize } else { 0 };
-        let mut servers =
-            (0..count).map(|turn| self.one((first + turn) % count, &secrets, timeout)).peekable();
+        let mut servers = (0..count)
+            .map(|turn| self.config_for_server((first + turn) % count, &secrets, timeout))
+            .peekable();
         let (tls, mut attempts, mut failures) =
             (MakeRustlsConnect::new(secrets.tls.clone()), JoinSet::new(), Vec::new());
         let head_start = POSTGRES_NEXT_SERVER_DELAY.min(timeout / (count as u32 + 1));
@@ -123,7 +124,7 @@ impl PostgresServers {
     }
 
     /// Returns the settings for one of the servers. The library would wait for a silent one, and never ask the next.
-    fn one(&self, index: usize, secrets: &SinkSecrets, timeout: Duration) -> Config {
+    fn config_for_server(&self, index: usize, secrets: &SinkSecrets, timeout: Duration) -> Config {
         let (all, mut one) = (&self.0, Config::new());
         match &all.get_hosts()[index] {
             Host::Tcp(name) => one.host(name),

@@ -105,7 +105,7 @@ impl PostgresTable {
     /// or else for any one.
     pub(in crate::sink) async fn probe(&self) -> Result<(), TargetUnavailable> {
         let mut result = Ok(0);
-        for shape in self.table.probes() {
+        for shape in self.table.minimal_row_shapes() {
             result = self.insert(&[(&shape, "[]".to_owned())], WritePurpose::Evidence).await;
             if result.is_ok() {
                 break;
@@ -139,7 +139,7 @@ impl PostgresTable {
     }
 
     /// Returns whether the log has not had a remark about this field yet. The empty name stands for the table.
-    fn is_new_remark(&mut self, about: &str) -> bool {
+    fn is_first_log_about_field(&mut self, about: &str) -> bool {
         self.reported.len() < REPORTED_UNKNOWN_FIELDS_MAX && self.reported.insert(about.into())
     }
 }
@@ -153,7 +153,7 @@ impl SinkTarget for PostgresTable {
         let mut left_out = Vec::new();
         let item = EncodedPostgresRow::of(row, &self.table, &mut left_out);
         for field in left_out {
-            if self.is_new_remark(field) {
+            if self.is_first_log_about_field(field) {
                 tracing::warn!(
                     sink = self.sink,
                     field,
@@ -161,7 +161,9 @@ impl SinkTarget for PostgresTable {
                 );
             }
         }
-        if item.as_ref().is_ok_and(|item| self.table.updates_blindly(&item.shape)) && self.is_new_remark("") {
+        if item.as_ref().is_ok_and(|item| self.table.upserts_without_recency_check(&item.shape))
+            && self.is_first_log_about_field("")
+        {
             tracing::warn!(
                 sink = self.sink,
                 "the table cannot tell a late row from a new one: give it a column id of type uuid, or name one with newer_by"
@@ -181,7 +183,7 @@ impl SinkTarget for PostgresTable {
             (&group[0].shape, format!("[{}]", String::from_utf8_lossy(&rows)))
         });
         match self.insert(&groups.collect::<Vec<_>>(), purpose).await {
-            Ok(count) if self.table.counts_rows() => Ok(TargetConfirmation {
+            Ok(count) if self.table.has_reliable_row_count() => Ok(TargetConfirmation {
                 skipped: items.len().saturating_sub(count as usize),
                 ..TargetConfirmation::all(items.len())
             }),

@@ -138,17 +138,17 @@ impl TableSchema {
     }
 
     /// Returns whether the server's count for a statement is that of the rows that it has written.
-    pub fn counts_rows(&self) -> bool {
+    pub fn has_reliable_row_count(&self) -> bool {
         self.counts_rows
     }
 
     /// Returns whether such a row replaces another one without a way to tell which is newer.
-    pub fn updates_blindly(&self, shape: &RowShape) -> bool {
-        !self.keys.is_empty() && self.time_of(shape).is_none() && shape.own_id.is_none()
+    pub fn upserts_without_recency_check(&self, shape: &RowShape) -> bool {
+        !self.keys.is_empty() && self.recency_column(shape).is_none() && shape.own_id.is_none()
     }
 
     /// Returns the smallest shapes of rows. A sink can write if the server takes one of them.
-    pub fn probes(&self) -> Vec<RowShape> {
+    pub fn minimal_row_shapes(&self) -> Vec<RowShape> {
         let id = self.column_of("id").filter(|(_, column)| column.kind == ColumnKind::Text).map(|(at, _)| at);
         let others = id.map_or(0..self.columns.len(), |at| at..at + 1).filter(|at| !self.keys.contains(at));
         let with = |at: Option<usize>| RowShape {
@@ -161,30 +161,36 @@ impl TableSchema {
 
     /// Returns the statement for a JSON array of such rows.
     pub fn statement(&self, shape: &RowShape) -> String {
-        let (table, names) = (&self.name, self.list(shape.columns.iter().copied(), |name| name));
+        let (table, names) = (&self.name, self.column_list_sql(shape.columns.iter().copied(), |name| name));
         // With a row of nulls as the base, the server does not check the domains of the columns that rows leave out.
         let rows = format!("json_populate_recordset(ROW((NULL::{table}).*)::{table}, $1::json) AS fresh");
         if self.keys.is_empty() {
             let conflicts = if self.allows_conflicts { "ON CONFLICT DO NOTHING" } else { "" };
             return format!("INSERT INTO {table} ({names}) SELECT {names} FROM {rows} {conflicts}");
         }
-        let (keys, ages) = (self.list(self.keys.iter().copied(), |name| name), self.ages(shape, "fresh"));
+        let (keys, ages) = (
+            self.column_list_sql(self.keys.iter().copied(), |name| name),
+            self.recency_expressions(shape, "fresh"),
+        );
         let newest_first: String = ages.iter().map(|age| format!("{age} DESC NULLS LAST, ")).collect();
         // A statement may change each row of the table only once.
         let newest = format!(
             "SELECT DISTINCT ON ({keys}) {names} FROM {rows} ORDER BY {keys}, {newest_first}row_number() OVER () DESC"
         );
         let others = shape.columns.iter().copied().filter(|at| !self.keys.contains(at));
-        let action = match self.list(others, |name| format!("{name} = excluded.{name}")) {
+        let action = match self.column_list_sql(others, |name| format!("{name} = excluded.{name}")) {
             changes if changes.is_empty() => "NOTHING".to_owned(),
-            changes => format!("UPDATE SET {changes} WHERE {}", self.is_newer(shape)),
+            changes => format!("UPDATE SET {changes} WHERE {}", self.is_newer_condition_sql(shape)),
         };
         format!("INSERT INTO {table} AS kept ({names}) {newest} ON CONFLICT ({keys}) DO {action}")
     }
 
     /// Returns the condition under which the row `excluded` replaces the row `kept`. A missing age is the oldest.
-    fn is_newer(&self, shape: &RowShape) -> String {
-        let ages = self.ages(shape, "excluded").into_iter().zip(self.ages(shape, "kept"));
+    fn is_newer_condition_sql(&self, shape: &RowShape) -> String {
+        let ages = self
+            .recency_expressions(shape, "excluded")
+            .into_iter()
+            .zip(self.recency_expressions(shape, "kept"));
         // Two rows may have the same time. With the same identifier they are one row.
         ages.rfold(shape.own_id.is_none().to_string(), |of_equals, (new, old)| {
             format!("CASE WHEN {new} IS NOT DISTINCT FROM {old} THEN {of_equals} ELSE {old} IS NULL OR {new} > {old} END")
@@ -192,7 +198,7 @@ impl TableSchema {
     }
 
     /// Returns the expressions by which a row of this name is newer than another one, the weightiest first.
-    fn ages(&self, shape: &RowShape, row: &str) -> Vec<String> {
+    fn recency_expressions(&self, shape: &RowShape, row: &str) -> Vec<String> {
         let column = |at: usize| format!("{row}.{}", self.quoted(at));
         let id = shape.own_id.map(|at| {
             // Identifiers begin with their time. A uuid has its first hyphen behind these digits.
@@ -205,11 +211,11 @@ impl TableSchema {
                 _ => format!("({id})"),
             }
         });
-        self.time_of(shape).map(column).into_iter().chain(id).collect()
+        self.recency_column(shape).map(column).into_iter().chain(id).collect()
     }
 
     /// Returns the column that says which of two such rows is newer: that of `newer_by`, or else their only time.
-    fn time_of(&self, shape: &RowShape) -> Option<usize> {
+    fn recency_column(&self, shape: &RowShape) -> Option<usize> {
         let is_time = |at: &usize| self.columns[*at].kind == ColumnKind::Time && !self.keys.contains(at);
         let mut times = shape.columns.iter().copied().filter(is_time);
         match self.newer_by {
@@ -218,7 +224,7 @@ impl TableSchema {
         }
     }
 
-    fn list(&self, columns: impl Iterator<Item = usize>, entry: fn(String) -> String) -> String {
+    fn column_list_sql(&self, columns: impl Iterator<Item = usize>, entry: fn(String) -> String) -> String {
         columns.map(|at| entry(self.quoted(at))).collect::<Vec<_>>().join(", ")
     }
 

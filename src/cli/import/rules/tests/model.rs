@@ -214,7 +214,12 @@ impl Case {
     fn compare(&self, client: Client, qos: u8, counts: &mut Counts) {
         let mut identity = client.user.map_or(Identity::ANONYMOUS, |name| Identity::user(name.into()));
         let origin = ClientConnectionInfo { address: client.address.parse().ok(), certificate: None };
-        identity.meet_conditions(Some(&self.acl), client.id, |_| Default::default(), || Some(origin));
+        identity.resolve_conditional_rules(
+            Some(&self.acl),
+            client.id,
+            |_| Default::default(),
+            || Some(origin),
+        );
         let rules = ClientAccessRules::of(Some(&self.acl), &identity).expect("rules");
         let mut judge = |request: Request, wanted: &str, topic: &str, checked: Result<(), AclRefusal>| {
             let case = || {
