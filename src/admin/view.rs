@@ -17,7 +17,6 @@ mod events;
 mod histories;
 mod invitations;
 mod leaving;
-mod mesh;
 mod overview;
 mod publish;
 mod queues;
@@ -28,6 +27,7 @@ mod slow;
 mod stats;
 mod team;
 mod top_topics;
+mod topology;
 mod trace;
 mod users;
 
@@ -62,7 +62,6 @@ pub use invitations::{
 pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
-pub use mesh::{LinkView, MeshView, PathView};
 pub use overview::{
     BottleneckView, DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView,
     Sample, TrafficView, WorkView,
@@ -82,6 +81,7 @@ pub use team::{
     OperatorRequest, OperatorView, OperatorsView, PasswordRequest, RemovedOperatorView, Role,
 };
 pub use top_topics::{RankingView, TopTopicView, TopTopicsView};
+pub use topology::{LinkView, MeshView, PathView};
 pub use trace::{Happening, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
 pub use users::{
     ChangedUsersView, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,

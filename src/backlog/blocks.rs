@@ -390,7 +390,7 @@ impl BlockStore {
     }
 
     /// Notes that no other node has a block. The block's messages are lost, unless it is on this node.
-    pub fn give_up(&self, name: u64) {
+    pub fn note_no_peer_has_block(&self, name: u64) {
         let mut table = self.table.lock();
         table.lost.insert(name);
         table.update_block_slot(name, |slot| match slot.place {

@@ -51,11 +51,6 @@ impl PublishSet {
         self.0.values().map(RoaringTreemap::len).sum()
     }
 
-    /// Returns the numbers of an origin's publishes, the highest first.
-    fn numbers_newest_first(&self, origin: u64) -> impl Iterator<Item = u64> {
-        self.0.get(&origin).into_iter().flat_map(|numbers| numbers.iter().rev())
-    }
-
     pub fn iter(&self) -> impl Iterator<Item = PublishId> {
         self.0
             .iter()

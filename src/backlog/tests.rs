@@ -131,7 +131,7 @@ fn a_run_from_another_node_waits_for_its_block() {
     let written = postcard::to_stdvec(backlog.runs().next().unwrap()).unwrap();
     let run = postcard::from_bytes::<MessageRun>(&written).unwrap().link(&here).unwrap();
     assert!(here.load_blocking(&run).is_none());
-    here.give_up(here.next_missing().unwrap());
+    here.note_no_peer_has_block(here.next_missing().unwrap());
     let (entries, lost) =
         here.load_blocking(&run).unwrap().entries::<QueuedMessage>(InstantWallConverter::read());
     assert_eq!((entries.len(), &lost), (0, &backlog.publishes(0..=u64::MAX)));

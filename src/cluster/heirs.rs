@@ -106,7 +106,7 @@ impl EndedOriginForwarder {
         let (heirs, heir) = (self.clone(), heir.clone());
         spawn(async move {
             let mut held = ForwardAckThrottle::default();
-            while !held.may_send(inbound.crowd(), clock::now()) {
+            while !held.may_send(inbound.queued_after_burst(), clock::now()) {
                 tokio::time::sleep(BATCH_DELIVERED_CHECK_EVERY).await;
             }
             let (accepted, released) = received

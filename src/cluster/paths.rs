@@ -1,6 +1,6 @@
 //! Publishes this node's links, and chooses the path to each peer of the site from the links of all nodes.
 //!
-//! [`mesh`](super::mesh) judges the links and computes the paths.
+//! [`link_state`](super::link_state) judges the links and computes the paths.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -25,7 +25,8 @@ pub struct TakeoverAnswer {
 pub struct RecoveryAnswer {
     /// What the answering node still holds or needs of the asker's earlier incarnations.
     pub holdings: TakeoverAnswer,
-    /// Whether all state of the answering node is replicated, and the asker can get all retained messages.
+    /// Whether all state of the answering node is replicated, and the starting node that asks can get all retained
+    /// messages.
     pub is_whole: bool,
     /// The nodes that may have a replica of an earlier incarnation of the asker. `None` if the answering node knows no
     /// such incarnation.

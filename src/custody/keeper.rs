@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId};
 
-use super::{ReplicaId, ReplicaSummary, ReplicaTakeoverStage, StateOnDisk, SupersededDiskData};
+use super::{ReplicaNumber, ReplicaSummary, ReplicaTakeoverStage, StateOnDisk, SupersededDiskData};
 
 /// When a node has been unreachable for this long, its keeper delivers the messages that it had for other nodes.
 const KEEPER_DELIVERS_FORWARDS_AFTER: Duration = Duration::from_secs(2);
@@ -24,7 +24,7 @@ const KEEPER_NOTICE_EVERY: Duration = Duration::from_millis(300);
 /// The state machine that decides when this node takes over, retires or deletes the replicas of other nodes.
 #[derive(Debug)]
 pub struct Keeper {
-    watches: BTreeMap<ReplicaId, WatchedReplica>,
+    watches: BTreeMap<ReplicaNumber, WatchedReplica>,
     /// The incarnations that have declared their recovery finished, unaware that this node still has a replica of one
     /// of their predecessors.
     settled_early: BTreeSet<IncarnationId>,
@@ -192,7 +192,7 @@ impl Keeper {
     /// the disk lacks changes that the replica has, the takeover becomes due.
     pub fn handle_disk_compared(
         &mut self,
-        replica: ReplicaId,
+        replica: ReplicaNumber,
         with: &RestartedNodeDiskFacts,
         outdates: SupersededDiskData,
     ) {
@@ -202,7 +202,7 @@ impl Keeper {
     }
 
     /// Notes the shortest delay of the wills that are left in a replica after [`KeeperStep::PublishWills`].
-    pub fn handle_next_will_delay(&mut self, replica: ReplicaId, next_delay: Duration) {
+    pub fn handle_next_will_delay(&mut self, replica: ReplicaNumber, next_delay: Duration) {
         self.watches.entry(replica).or_default().next_will = next_delay;
     }
 
@@ -237,7 +237,7 @@ impl Keeper {
     }
 
     /// Returns whether a replica was compared with the disk of its node's next incarnation.
-    pub fn is_judged(&self, replica: ReplicaId) -> bool {
+    pub fn is_judged(&self, replica: ReplicaNumber) -> bool {
         self.watches.get(&replica).is_some_and(|watch| watch.outdates.is_some())
     }
 }

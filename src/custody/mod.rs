@@ -79,7 +79,7 @@ pub use reader::{
     CatchUpAction, CatchUpReplyEffect, CatchUpSourceNodes, MissedMessageReader, PendingCatchUpRequest,
 };
 pub use replica::{
-    RecoveredIncarnations, ReplicaId, ReplicaMetadata, ReplicaSummary, ReplicaTakeoverStage, StateOnDisk,
+    RecoveredIncarnations, ReplicaMetadata, ReplicaNumber, ReplicaSummary, ReplicaTakeoverStage, StateOnDisk,
     SupersededDiskData,
 };
 pub use returning::RecoveryStage;

@@ -8,7 +8,7 @@ use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 /// The local identifier of a replica that this node holds.
-pub type ReplicaId = u64;
+pub type ReplicaNumber = u64;
 
 /// The metadata that a keeper stores with a replica.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,7 +19,7 @@ pub struct ReplicaMetadata {
     pub series: u64,
     /// If another keeper has passed this replica on to this node: the replica of that keeper's own state. A passed-on
     /// replica is used only while that keeper is unreachable, too.
-    pub parent: Option<ReplicaId>,
+    pub parent: Option<ReplicaNumber>,
     /// Whether the keeper that passes this replica on has not sent all of it yet. Until then the replica is not used.
     pub is_arriving: bool,
     /// Whether the replicated node has sent all of its state.
@@ -52,7 +52,7 @@ pub enum ReplicaTakeoverStage {
 /// A summary of a replica that this node holds as a keeper.
 #[derive(Clone, Debug)]
 pub struct ReplicaSummary {
-    pub id: ReplicaId,
+    pub id: ReplicaNumber,
     /// The metadata that is stored with the replica.
     pub head: ReplicaMetadata,
     /// The replicated node, followed by the keepers that have passed the replica on to this node.

@@ -244,7 +244,7 @@ impl Operators {
     }
 
     /// Returns the value of the key `operator/NAME` for a backup.
-    pub fn back_up(&self, key: &str) -> Option<String> {
+    pub fn backup_json_of(&self, key: &str) -> Option<String> {
         let (name, register) = (key.strip_prefix(OPERATOR_KEY_PREFIX)?, self.0.read());
         let verifier = register.password(name).map(|password| password.verifier.clone());
         serde_json::to_string(&BackedUpOperator { record: register.record(name)?.clone(), verifier }).ok()

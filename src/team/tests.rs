@@ -101,7 +101,7 @@ fn a_backup_has_tokens_and_passwords_but_no_logins_and_undoes_no_removal() {
     let (team, other) = (OperatorsAndAuditLog::default(), OperatorsAndAuditLog::default());
     let (token, _) = add(&team, "ada", VIEWER);
     let key = format!("{OPERATOR_KEY_PREFIX}ada");
-    let value = team.operators.back_up(&key).unwrap();
+    let value = team.operators.backup_json_of(&key).unwrap();
     show(&other, &other.operators.restore(&key, &value).unwrap().unwrap());
     assert!(other.operators.with_token(&token).unwrap().has_password);
     assert_eq!(other.operators.find_by_active_login(&login(&team, "ada", 1), 1000), None);

@@ -17,7 +17,7 @@ const KEYS_READ_PER_MEMBER_MAX: usize = 64;
 /// Longest value of a key that is read, in bytes.
 const MEMBER_VALUE_LEN_MAX: usize = 1024;
 /// A dead member that is heard of again stays in chitchat for at least this time, in which it can prove to be alive.
-const REAPPEARED_MEMBER_GRACE: Duration = Duration::from_secs(5);
+const DEAD_MEMBER_REMOVAL_DELAY_MIN: Duration = Duration::from_secs(5);
 /// How long a new member that is not known to be alive is not reported. A later start of its node is then known first.
 const NEW_MEMBER_REPORT_DELAY: Duration = Duration::from_secs(3);
 /// If an incarnation still answers this long after a newer one appeared, it did not end: two nodes
@@ -241,7 +241,9 @@ impl ObservedMember {
     /// Returns when chitchat is to lose the member.
     fn removal_deadline(&self, forget_after: Duration) -> Option<Instant> {
         Some(
-            self.dead_since?.checked_add(forget_after / 2)?.max(self.stored_since? + REAPPEARED_MEMBER_GRACE),
+            self.dead_since?
+                .checked_add(forget_after / 2)?
+                .max(self.stored_since? + DEAD_MEMBER_REMOVAL_DELAY_MIN),
         )
     }
 

@@ -188,7 +188,7 @@ pub struct BackupImporter {
     delivery: Arc<Deliverer>,
     shares: Arc<ShareGroups>,
     installer: Arc<SessionInstaller>,
-    /// The clients whose backlogs go on in further parts, each with the number at which its next part begins.
+    /// For each client whose backlog is only partly imported from the backup, the first number of the next part.
     next_parts: Mutex<HashMap<String, u64>>,
     groups: Mutex<ImportedGroups>,
     /// The topics whose current retained message differs from the backup's. Imported sessions have missed those

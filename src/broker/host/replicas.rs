@@ -15,7 +15,9 @@ use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::{ReplicaHost, ReplicatedSession};
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{ReplicaId, ReplicaMetadata, ReplicaSummary, SessionStreamPosition, SupersededDiskData};
+use crate::custody::{
+    ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
+};
 use crate::machine::clock;
 use crate::topic::Topic;
 
@@ -49,19 +51,19 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.list())
     }
 
-    fn update_replica_head(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata)) {
+    fn update_replica_head(&self, replica: ReplicaNumber, change: fn(&mut ReplicaMetadata)) {
         self.with_replicas(|kept| kept.update_replica_header(replica, change));
     }
 
-    fn note_unfollowed(&self, replica: ReplicaId) {
+    fn note_unfollowed(&self, replica: ReplicaNumber) {
         self.with_replicas(|kept| kept.note_unfollowed(replica));
     }
 
-    fn note_silent(&self, replica: ReplicaId, is_silent: bool) {
+    fn note_silent(&self, replica: ReplicaNumber, is_silent: bool) {
         self.with_replicas(|kept| kept.note_silent(replica, is_silent));
     }
 
-    fn pass_on(&self, replica: ReplicaId, is_passed_on: bool) {
+    fn pass_on(&self, replica: ReplicaNumber, is_passed_on: bool) {
         let has_news = self.with_replicas(|kept| {
             kept.pass_on(replica, is_passed_on);
             kept.has_news()
@@ -75,7 +77,7 @@ impl ReplicaHost for ClusterHost {
         self.with_replicas(|kept| kept.replicated(client))
     }
 
-    fn replicated_clients(&self, replica: ReplicaId, max: usize) -> Vec<Box<str>> {
+    fn replicated_clients(&self, replica: ReplicaNumber, max: usize) -> Vec<Box<str>> {
         self.with_replicas(|kept| {
             kept.get(replica).into_iter().flat_map(|it| it.clients()).take(max).map(Box::from).collect()
         })
@@ -96,17 +98,17 @@ impl ReplicaHost for ClusterHost {
         revived
     }
 
-    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, SessionStreamPosition> {
+    fn replicated_positions(&self, replica: ReplicaNumber) -> BTreeMap<IncarnationId, SessionStreamPosition> {
         self.with_replicas(|kept| kept.get(replica).map(|replica| replica.positions()).unwrap_or_default())
     }
 
-    fn drop_replicated_session(&self, replica: ReplicaId, client: &str) {
+    fn drop_replicated_session(&self, replica: ReplicaNumber, client: &str) {
         self.with_replicas(|kept| kept.remove_session(replica, client));
     }
 
     fn outdates(
         &self,
-        replica: ReplicaId,
+        replica: ReplicaNumber,
         last: Option<&(IncarnationId, u64)>,
     ) -> Option<SupersededDiskData> {
         self.with_replicas(|kept| kept.get(replica).map(|replica| replica.outdates(last)))
@@ -116,19 +118,19 @@ impl ReplicaHost for ClusterHost {
         self.with_broker(|broker| broker.endings.end_restored_sessions());
     }
 
-    fn skip_unchanged(&self, replica: ReplicaId, batch: u64) {
+    fn skip_unchanged(&self, replica: ReplicaNumber, batch: u64) {
         self.with_replicas(|kept| kept.skip_unchanged(replica, batch));
     }
 
-    fn inherit_streams(&self, replica: ReplicaId) {
+    fn inherit_streams(&self, replica: ReplicaNumber) {
         self.with_broker(|broker| broker.storage.inherit_streams(replica));
     }
 
-    fn take_rest(&self, replica: ReplicaId) {
+    fn take_rest(&self, replica: ReplicaNumber) {
         self.with_broker(|broker| broker.storage.take_rest(replica));
     }
 
-    fn forget_replica(&self, replica: ReplicaId) {
+    fn forget_replica(&self, replica: ReplicaNumber) {
         self.with_replicas(|kept| kept.forget(replica));
     }
 
@@ -190,7 +192,7 @@ impl ReplicaHost for ClusterHost {
         self.with_broker(|broker| broker.storage.drop_restored_shares(origins));
     }
 
-    fn publish_wills(&self, replica: ReplicaId, after: Duration) -> Option<Duration> {
+    fn publish_wills(&self, replica: ReplicaNumber, after: Duration) -> Option<Duration> {
         let (broker, mut batch) = (self.0.upgrade()?, FlushAndMetricsBatch::new(clock::now()));
         let mut last = None;
         let next = broker.storage.publish_replicated_wills(replica, after, batch.now, |id, claim, will| {
@@ -206,15 +208,15 @@ impl ReplicaHost for ClusterHost {
         next
     }
 
-    fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill> {
+    fn published_wills(&self, replica: ReplicaNumber, max: usize) -> Vec<PublishedWill> {
         self.with_replicas(|kept| kept.published_wills(replica, max))
     }
 
-    fn forget_published(&self, replica: ReplicaId, numbers: &[u64]) {
+    fn forget_published(&self, replica: ReplicaNumber, numbers: &[u64]) {
         self.with_replicas(|kept| kept.forget_published(replica, numbers));
     }
 
-    fn drop_replica_contents(&self, replica: ReplicaId) {
+    fn drop_replica_contents(&self, replica: ReplicaNumber) {
         self.with_replicas(|kept| kept.retire(replica));
     }
 }

@@ -94,7 +94,7 @@ impl InboundForwardHandler for ForwardedPublishReceiver {
         self.batch.notes_crowd = true;
     }
 
-    fn crowd(&mut self) -> usize {
+    fn queued_after_burst(&mut self) -> usize {
         let mut waiting = 0;
         self.batch.crowd.retain(|client| {
             let state = client.lock();

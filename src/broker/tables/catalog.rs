@@ -86,7 +86,7 @@ const CLUSTER_TABLE_SPECS: &[ClusterTableSpec] = {
         table(edges::EDGE_KEY_PREFIX, LaterChangeOrWithdrawal, Forever, T::apply_edge)
             .with_backup_handlers(TableBackupHandlers { export: T::export_edge, ..VERBATIM_ROW_BACKUP }),
         table(team::OPERATOR_KEY_PREFIX, LaterChange, Forever, apply_operator_team_row)
-            .with_backup_handlers(TableBackupHandlers { export: |it, row| it.team.operators.back_up(row.key), import: T::import_operator }),
+            .with_backup_handlers(TableBackupHandlers { export: |it, row| it.team.operators.backup_json_of(row.key), import: T::import_operator }),
         table(team::OPERATOR_REMOVAL_KEY_PREFIX, LaterChange, Forever, apply_operator_team_row)
             .with_backup_handlers(TableBackupHandlers { import: T::import_operator_removal, ..VERBATIM_ROW_BACKUP }),
         table(team::OPERATOR_PASSWORD_KEY_PREFIX, LaterChange, Month, apply_operator_team_row),

@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use clap::Args;
 
 use super::backlogs::{BACKLOGS_API_PATH, losses};
-use super::{mesh, sites};
+use super::{sites, topology};
 use crate::admin::view::NodeOverview;
 use crate::admin::view::SitesView;
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
@@ -95,7 +95,8 @@ impl NodesArgs {
         }
         let (cluster, width): (ClusterView, _) = (parse_api_response(&body)?, terminal_width());
         let members = members(&cluster.members, &sites::ask(&self.client), mesh.as_ref()).within(width);
-        let rest = mesh.map(|it| mesh::links(&it, width) + &address_table(it.addresses.into_iter(), width));
+        let rest =
+            mesh.map(|it| topology::links(&it, width) + &address_table(it.addresses.into_iter(), width));
         print(&format!("{members}{}", rest.unwrap_or_default()))
     }
 }
@@ -216,7 +217,7 @@ fn members(members: &[MemberView], sites: &SitesView, mesh: Option<&MeshView>) -
             seq(&set.head),
             lag,
         ];
-        row.extend(mesh.map(|_| path.map_or_else(unknown, mesh::describe)));
+        row.extend(mesh.map(|_| path.map_or_else(unknown, topology::describe)));
         table.push(row);
     }
     table

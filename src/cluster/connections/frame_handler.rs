@@ -210,7 +210,7 @@ impl FrameHandler {
 
     /// Acknowledges the received part of the stream, unless the acknowledgement is held back.
     fn acknowledge(&mut self, answers: &mut Vec<u8>, now: Instant) {
-        let may_send = self.held.may_send(self.inbound.crowd(), now);
+        let may_send = self.held.may_send(self.inbound.queued_after_burst(), now);
         self.deferred.is_held.store(!may_send, Ordering::Relaxed);
         if may_send {
             self.received.lock().acknowledgement(&self.deferred.floors.lock(), self.origin).append(answers);

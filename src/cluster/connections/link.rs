@@ -23,7 +23,7 @@ use crate::cluster::membership::{Link, Peer};
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{clock, spawn_in};
 
-/// Longest time for the handshake.
+/// The time limit for a link's handshake, before the network's round trips are added.
 const LINK_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The round trips that are added to the handshake's time limit. They are many, because a handshake that is given up on
 /// a congested network has only added to the load.

@@ -215,8 +215,9 @@ impl ForwardStreams {
         let mut inherited = self.inherited.lock();
         let earlier =
             inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
-        let waiting = earlier
-            .filter(|(name, stream)| !stream.is_accepted(None) && !stream.is_leftover && name.to != me.name);
+        let waiting = earlier.filter(|(name, stream)| {
+            !stream.is_fully_received_by(None) && !stream.is_leftover && name.to != me.name
+        });
         let paused: BTreeSet<NodeName> = waiting.map(|(name, _)| name.to.clone()).collect_set();
         let former = std::mem::replace(&mut inherited.paused, paused.clone());
         drop(inherited);

@@ -91,14 +91,14 @@ impl InheritedForwardStream {
     }
 
     /// Returns whether the destination's incarnation `by` has all forwards. With `None`, any incarnation counts.
-    pub fn is_accepted(&self, by: Option<&IncarnationId>) -> bool {
+    pub fn is_fully_received_by(&self, by: Option<&IncarnationId>) -> bool {
         self.log.next_number(self.next(by)).is_none()
     }
 
     /// Returns the next forwards for the destination, if it is time to send any or to ask for its position.
     pub fn poll_send(&mut self, to: &IncarnationId, now: Instant) -> Option<Vec<(u64, SavedForward)>> {
         let from = self.next(Some(to));
-        let is_loading = !self.is_accepted(Some(to)) && self.log.loaded_from(from).next().is_none();
+        let is_loading = !self.is_fully_received_by(Some(to)) && self.log.loaded_from(from).next().is_none();
         let patience = INHERITED_BATCH_RETRY_AFTER * (1 << (self.repeats / 4).min(3))
             + self.wan_link.map_or(Duration::ZERO, |round_trip| 2 * (round_trip + self.pace.1));
         if self.log.is_empty()
@@ -139,7 +139,7 @@ impl InheritedForwardStream {
             self.repeats = 0;
         }
         if (has_moved || was_probing)
-            && !self.is_accepted(Some(from))
+            && !self.is_fully_received_by(Some(from))
             && let Some((asked_at, round_trip)) = self.asked_at.take().zip(self.wan_link)
         {
             let took = now.saturating_duration_since(asked_at);

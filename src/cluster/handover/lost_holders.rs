@@ -7,11 +7,11 @@ use rumormq_gossip::IncarnationId;
 use super::Handovers;
 use super::drain::preferred_node;
 use crate::cluster::host::ReplicatedSession;
-use crate::custody::ReplicaId;
+use crate::custody::ReplicaNumber;
 
 /// A callback that returns whether a replica was compared with the state that its node has found on disk after a
 /// restart.
-pub type IsJudged = Arc<dyn Fn(ReplicaId) -> bool + Send + Sync>;
+pub type IsJudged = Arc<dyn Fn(ReplicaNumber) -> bool + Send + Sync>;
 
 impl Handovers {
     /// Continues a session from its replica if its node cannot be reached, or merges the replica into the session here.

@@ -319,7 +319,7 @@ pub trait InboundForwardHandler: Send {
 
     /// Returns how many messages wait for the clients that could not keep up with a burst of delayed forwards. A client
     /// is no longer tracked once no message waits for it.
-    fn crowd(&mut self) -> usize;
+    fn queued_after_burst(&mut self) -> usize;
 }
 
 /// A publisher that waits until its publishes are safe.

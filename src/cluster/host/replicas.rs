@@ -9,13 +9,15 @@ use rumormq_gossip::{IncarnationId, Stamp};
 use super::MalformedSession;
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{ReplicaId, ReplicaMetadata, ReplicaSummary, SessionStreamPosition, SupersededDiskData};
+use crate::custody::{
+    ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
+};
 
 /// Describes a client's session that is in a replica on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicatedSession {
     /// The replica that has the session.
-    pub replica: ReplicaId,
+    pub replica: ReplicaNumber,
     /// The replica's own node, followed by the keepers that have passed it on. See [`ReplicaSummary::nodes`].
     pub nodes: Vec<IncarnationId>,
     /// The claim with which the replica's node had the session.
@@ -49,23 +51,23 @@ pub trait ReplicaHost {
     fn replicas(&self) -> Vec<ReplicaSummary>;
 
     /// Applies `change` to the metadata of a replica.
-    fn update_replica_head(&self, replica: ReplicaId, change: fn(&mut ReplicaMetadata));
+    fn update_replica_head(&self, replica: ReplicaNumber, change: fn(&mut ReplicaMetadata));
 
     /// Notes that a replica's node has fallen silent while this process was suspended, so the replica may lack its last
     /// changes.
-    fn note_unfollowed(&self, replica: ReplicaId);
+    fn note_unfollowed(&self, replica: ReplicaNumber);
 
     /// Notes whether the node of a replica is silent. See [`ReplicaSummary::has_followed`].
-    fn note_silent(&self, replica: ReplicaId, is_silent: bool);
+    fn note_silent(&self, replica: ReplicaNumber, is_silent: bool);
 
     /// Sets whether a replica is a part of the state that this node's own keeper gets.
-    fn pass_on(&self, replica: ReplicaId, is_passed_on: bool);
+    fn pass_on(&self, replica: ReplicaNumber, is_passed_on: bool);
 
     /// Returns the replicas that have a session of this client. It takes no lock but that of the replicas.
     fn replicated(&self, client: &str) -> Vec<ReplicatedSession>;
 
     /// Returns at most `max` clients whose sessions a replica has.
-    fn replicated_clients(&self, replica: ReplicaId, max: usize) -> Vec<Box<str>>;
+    fn replicated_clients(&self, replica: ReplicaNumber, max: usize) -> Vec<Box<str>>;
 
     /// Continues a client's session here with this claim, as if its node had handed it over, or merges it into the
     /// session here. Returns `false` if it stays in the replica, because the session here is on its way to another
@@ -81,14 +83,17 @@ pub trait ReplicaHost {
     ) -> Result<bool, MalformedSession>;
 
     /// Returns how far the sessions of a replica were in the streams of other nodes.
-    fn replicated_positions(&self, replica: ReplicaId) -> BTreeMap<IncarnationId, SessionStreamPosition>;
+    fn replicated_positions(&self, replica: ReplicaNumber) -> BTreeMap<IncarnationId, SessionStreamPosition>;
     /// Drops a client's session from a replica.
-    fn drop_replicated_session(&self, replica: ReplicaId, client: &str);
+    fn drop_replicated_session(&self, replica: ReplicaNumber, client: &str);
 
     /// Returns which state on a restarted node's disk is outdated by a replica. `last` is the incarnation and the
     /// number of the last batch on that disk.
-    fn outdates(&self, replica: ReplicaId, last: Option<&(IncarnationId, u64)>)
-    -> Option<SupersededDiskData>;
+    fn outdates(
+        &self,
+        replica: ReplicaNumber,
+        last: Option<&(IncarnationId, u64)>,
+    ) -> Option<SupersededDiskData>;
 
     /// Ends the sessions that this node has restored from its disk, except those for which the client, or another
     /// node's version of the session, has turned up.
@@ -96,31 +101,31 @@ pub trait ReplicaHost {
 
     /// Excludes from a takeover the replica's sessions that have not changed after `batch`, unless any session has
     /// ended since.
-    fn skip_unchanged(&self, replica: ReplicaId, batch: u64);
+    fn skip_unchanged(&self, replica: ReplicaNumber, batch: u64);
 
     /// Publishes a replica's wills that have no session and a delay of at most `after`, unless their clients have
     /// reconnected. Returns the shortest delay among the remaining wills.
-    fn publish_wills(&self, replica: ReplicaId, after: Duration) -> Option<Duration>;
+    fn publish_wills(&self, replica: ReplicaNumber, after: Duration) -> Option<Duration>;
 
     /// Returns at most `max` published wills of which the replica's node does not know.
-    fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill>;
+    fn published_wills(&self, replica: ReplicaNumber, max: usize) -> Vec<PublishedWill>;
 
     /// Notes that the replica's node knows of these published wills.
-    fn forget_published(&self, replica: ReplicaId, numbers: &[u64]);
+    fn forget_published(&self, replica: ReplicaNumber, numbers: &[u64]);
 
     /// Takes over the undelivered forwards in a replica, to deliver them in place of the replica's node.
-    fn inherit_streams(&self, replica: ReplicaId);
+    fn inherit_streams(&self, replica: ReplicaNumber);
 
     /// Takes over all of a replica but its sessions and wills: delayed messages, messages for shared subscriptions,
     /// streams, and the replicas that came with it.
-    fn take_rest(&self, replica: ReplicaId);
+    fn take_rest(&self, replica: ReplicaNumber);
 
     /// Drops the contents of a replica, and the replicas that were passed on with it. What the replica's node has yet
     /// to be told, such as published wills, is kept.
-    fn drop_replica_contents(&self, replica: ReplicaId);
+    fn drop_replica_contents(&self, replica: ReplicaNumber);
 
     /// Drops a replica entirely, and the replicas that were passed on with it.
-    fn forget_replica(&self, replica: ReplicaId);
+    fn forget_replica(&self, replica: ReplicaNumber);
 
     /// Returns the last batch that this node's disk had of each of its earlier incarnations.
     fn restored_batches(&self) -> Vec<(IncarnationId, u64)>;

@@ -111,7 +111,7 @@ pub enum HelloError {
     /// The two nodes have no protocol version in common.
     #[error(
         "the peer speaks protocol {} to {}, this node {} to {}{}", theirs.min, theirs.max, mine.min, mine.max,
-        if theirs.max < mine.min { "; upgrade the peer one release at a time, see docs/reference/operations.md#upgrades" } else { "" }
+        if theirs.max < mine.min { "; upgrade the peer one release at a time, see docs/reference/upgrades.md" } else { "" }
     )]
     NoCommonProtocol {
         /// The versions of this node.

@@ -33,8 +33,8 @@ const CATCH_UP_SESSIONS_SHOWN_MIN: usize = 1000;
 struct CatchUpDriver {
     readers: Arc<CatchUpReaders>,
     origins: BTreeMap<u64, OriginCatchUp>,
-    /// The clients to check again at the next review, because their sessions were moving to another node at the last
-    /// check.
+    /// The clients whose sessions were moving to another node, so that it is unknown whether they still miss messages.
+    /// The next periodic check looks at them again.
     departing: BTreeSet<Box<str>>,
     /// The client after which the periodic check for finished sessions continues.
     swept: Option<Box<str>>,

@@ -104,7 +104,7 @@ pub(in crate::cluster) async fn fetch_blocks(replicas: Arc<Replicas>) {
         if clock::since(*since) >= MISSING_BLOCK_LOST_AFTER
             || have_all_answered && replicas.transport.is_cluster_of_one()
         {
-            blocks.give_up(name);
+            blocks.note_no_peer_has_block(name);
             continue;
         }
         blocks.postpone_fetch(name);

@@ -11,8 +11,8 @@ use crate::cluster::observe::LongWorkKind;
 use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
-    KeeperDuty, KeeperObservation, KeeperStep, NodePhase, ReplicaId, ReplicaSummary, ReplicaTakeoverStage,
-    StateOnDisk, SupersededDiskData,
+    KeeperDuty, KeeperObservation, KeeperStep, NodePhase, ReplicaNumber, ReplicaSummary,
+    ReplicaTakeoverStage, StateOnDisk, SupersededDiskData,
 };
 use crate::machine::clock;
 
@@ -31,7 +31,7 @@ impl Replicas {
     }
 
     /// Returns whether a replica was compared with the state that its node has found on disk after a restart.
-    pub(in crate::cluster) fn is_judged(&self, replica: ReplicaId) -> bool {
+    pub(in crate::cluster) fn is_judged(&self, replica: ReplicaNumber) -> bool {
         self.keeper.lock().is_judged(replica)
     }
 

@@ -7,7 +7,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaTakeoverNotice};
-use crate::custody::{ReplicaId, ReplicaSummary, SupersededDiskData};
+use crate::custody::{ReplicaNumber, ReplicaSummary, SupersededDiskData};
 use crate::machine::clock;
 use crate::rules::SinkBacklogKeys;
 
@@ -22,7 +22,7 @@ const PUBLISHED_WILLS_PER_NOTICE_MAX: usize = 1000;
 impl Replicas {
     /// Handles a node's acknowledgement that it knows of the `wills` published from its replica. `is_whole` says
     /// whether it also acknowledges the takeover of that replica.
-    pub(super) fn handle_takeover_notice_ack(&self, replica: ReplicaId, wills: &[u64], is_whole: bool) {
+    pub(super) fn handle_takeover_notice_ack(&self, replica: ReplicaNumber, wills: &[u64], is_whole: bool) {
         self.context.host.forget_published(replica, wills);
         if is_whole {
             self.context.host.update_replica_head(replica, |head| head.has_to_report = false);

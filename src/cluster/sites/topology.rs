@@ -143,8 +143,8 @@ pub fn origins_bypassing_wan_link(
         .chain([end]);
     let far = remote_site_members(directory, &entry.placement.site, near.clone());
     let own_site = directory.get(me).map(|entry| &entry.placement.site);
-    // Members of this site never count: a second WAN link between the two sites is being replaced, and may lose
-    // changes.
+    // Members of `me`'s site never count as bypassing this WAN link. Their other path would be a second link between
+    // the same sites, which is being replaced and may lose changes.
     let goes_around = |member: &RemoteSiteMember| {
         Some(&member.site) != own_site && member.route.as_ref().is_some_and(|route| route.far_end != *me)
     };

@@ -13,8 +13,8 @@ use super::forward::PublishNumberAndStamp;
 use super::held::WireCustodyAnswer;
 use crate::backlog::UnclearedLosses;
 use crate::custody::{
-    CatchUpRequest, RecoveredIncarnations, ReplicaEvidence, ReplicaId, SessionStreamPosition, StateOnDisk,
-    StreamReadReply, SupersededDiskData,
+    CatchUpRequest, RecoveredIncarnations, ReplicaEvidence, ReplicaNumber, SessionStreamPosition,
+    StateOnDisk, StreamReadReply, SupersededDiskData,
 };
 use crate::message::PortableMessage;
 
@@ -66,7 +66,7 @@ pub enum CustodyMessage {
     Taken(ReplicaTakeoverNotice),
     /// Confirms `Taken` for this replica, with the numbers of the wills in the notice and whether it was the last
     /// notice.
-    TakenAck(ReplicaId, Vec<u64>, bool),
+    TakenAck(ReplicaNumber, Vec<u64>, bool),
     /// The sender has published a will of this client after the client had connected to the receiver with this claim.
     WillPublished(Box<str>, Stamp),
     /// A message about publishes that a node delivers in place of their origin.
@@ -137,7 +137,7 @@ pub enum CustodyQuestion {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaTakeoverNotice {
     /// The keeper's number for the replica.
-    pub replica: ReplicaId,
+    pub replica: ReplicaNumber,
     /// The incarnation whose state the replica has.
     pub of: IncarnationId,
     /// Wills that the sender has published.

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use crate::custody::{
-    Keeper, LifecycleTimeouts, NodeLifecycle, QuestionRoundPauseRange, RecoveryAnswer, ReplicaId,
-    ReplicaMetadata, ReplicaSummary, ReplicaTakeoverStage, Rounds, StateOnDisk, SupersededDiskData,
+    Keeper, LifecycleTimeouts, NodeLifecycle, QuestionRoundPauseRange, RecoveryAnswer, ReplicaMetadata,
+    ReplicaNumber, ReplicaSummary, ReplicaTakeoverStage, Rounds, StateOnDisk, SupersededDiskData,
 };
 
 const TIMES: LifecycleTimeouts = LifecycleTimeouts {
@@ -28,7 +28,7 @@ pub struct Node {
     pub rounds: Rounds<RecoveryAnswer>,
     pub keeper: Keeper,
     /// The keeper that takes its batches, and the replica there.
-    pub own_replica: Option<(IncarnationId, ReplicaId)>,
+    pub own_replica: Option<(IncarnationId, ReplicaNumber)>,
     /// Whether it keeps its publishes for the sessions of its earlier incarnations.
     pub keeps_publishes: bool,
 }
@@ -47,7 +47,7 @@ pub enum Process {
 #[derive(Default)]
 pub struct Disk {
     pub state: State,
-    pub replicas: BTreeMap<ReplicaId, Replica>,
+    pub replicas: BTreeMap<ReplicaNumber, Replica>,
 }
 
 #[derive(Clone, Default)]
@@ -92,7 +92,7 @@ impl Node {
 }
 
 impl Replica {
-    pub fn new(id: ReplicaId, of: &IncarnationId, state: State) -> Replica {
+    pub fn new(id: ReplicaNumber, of: &IncarnationId, state: State) -> Replica {
         let head = ReplicaMetadata {
             of: of.clone(),
             series: id,

@@ -9,7 +9,7 @@ use rumormq_gossip::NodeName;
 use super::ConsoleInspector;
 use crate::cluster::wakeups;
 use crate::machine::clock;
-use crate::node::members::mesh::{self, MemberPaths};
+use crate::node::members::topology::{self, MemberPaths};
 
 /// The time for which a path may be missing before that is a fault.
 const MISSING_PATH_FAULT_AFTER: Duration = Duration::from_secs(5);
@@ -39,7 +39,7 @@ impl ConsoleInspector {
         let cluster = &self.node.cluster;
         loop {
             let now = clock::now();
-            let paths = mesh::paths(cluster, &cluster.sets.status(now));
+            let paths = topology::paths(cluster, &cluster.sets.status(now));
             self.missing_paths.lock().handle_paths(&paths, now);
             // With many members, a look takes some time. It may take at most a hundredth of all time.
             tokio::time::sleep_until(

@@ -17,7 +17,7 @@ use crate::admin::view::{
 };
 use crate::cluster::transport::LinkConfigConflict;
 use crate::machine::{self, clock, spawn, spawn_blocking};
-use crate::node::members::{mesh, sites, state_of};
+use crate::node::members::{sites, state_of, topology};
 use crate::node::requests::GetReport;
 use crate::sensitive::{RedactionAudience, Sensitive};
 use crate::thin::{CollectBTree, SmallCodeSort};
@@ -87,7 +87,8 @@ impl ConsoleInspector {
     pub(super) async fn gather_mesh(self: Arc<Self>) -> MeshView {
         let (overview, cluster) =
             (self.clone().gather(None, RedactionAudience::Public).await, &self.node.cluster);
-        let paths = mesh::path_views(&mesh::paths(cluster, &cluster.sets.status(clock::now()))).collect();
+        let paths =
+            topology::path_views(&topology::paths(cluster, &cluster.sets.status(clock::now()))).collect();
         let mut view = MeshView { node: overview.node, paths, ..MeshView::default() };
         for NodeOverview { name: node, address, report, silent, .. } in overview.nodes {
             view.addresses.extend(address.map(|it| (node.clone(), it)));
@@ -189,7 +190,7 @@ impl ConsoleInspector {
         });
         let status = cluster.sets.status(clock::now());
         let losses = cluster.sets.shown_losses();
-        let paths = mesh::paths(cluster, &status);
+        let paths = topology::paths(cluster, &status);
         NodeReport {
             processor_seconds: machine::processor_time().map(|time| time.as_secs_f64()),
             memory_bytes: machine::resident_bytes().map(|bytes| bytes as u64),
@@ -200,18 +201,18 @@ impl ConsoleInspector {
                 .map(|(name, address)| ((*name).to_owned(), address.to_string()))
                 .collect(),
             waiting_rows,
-            links: Some(mesh::links(cluster)),
-            paths: mesh::path_views(&paths)
+            links: Some(topology::links(cluster)),
+            paths: topology::path_views(&paths)
                 .filter(|path| stats.peers.iter().any(|it| it.node == path.to))
                 .collect(),
             without_path: self.missing_paths.lock().handle_paths(&paths, clock::now()),
-            stalled: mesh::stalls(
+            stalled: topology::stalls(
                 cluster,
                 &paths,
                 Duration::from_secs_f64(findings::INTER_NODE_LAG_WARNING_SECS),
                 clock::now(),
             ),
-            bottleneck: mesh::most_congested_link(cluster, clock::now()),
+            bottleneck: topology::most_congested_link(cluster, clock::now()),
             dropped: self.recent_traffic(super::history::TRAFFIC_SAMPLES_MAX, &stats).dropped,
             traffic: [3, 30].map(|samples| self.recent_traffic(samples, &stats)).into(),
             other_cluster: cluster.transport.conflicts(LinkConfigConflict::OtherCluster, clock::now()),

@@ -1,7 +1,7 @@
 //! Members of the cluster and their sites, in the terms of the HTTP API.
 
-pub(super) mod mesh;
 pub(super) mod sites;
+pub(super) mod topology;
 
 use rumormq_gossip::{LinkState, MemberState as State, MemberStatus};
 

@@ -9,7 +9,6 @@ mod forwards;
 pub(super) mod gateway;
 mod histories;
 mod members;
-mod mesh;
 mod page;
 #[cfg(target_os = "linux")]
 mod process;
@@ -17,6 +16,7 @@ mod sinks;
 mod sites;
 #[cfg(test)]
 mod tests;
+mod topology;
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ use prometheus::TextEncoder;
 use prometheus::proto::MetricFamily;
 
 use super::inspection;
-use super::members::mesh::{links, paths};
+use super::members::topology::{links, paths};
 use super::tls_files::TlsFilesInUse;
 use crate::admin::view::SinksView;
 use crate::broker::Broker;

@@ -22,7 +22,7 @@ use crate::broker::persistence::wills::WILLS_TABLE;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_id_of;
-use crate::custody::{ReplicaId, ReplicaMetadata, ReplicaSummary, ReplicaTakeoverStage};
+use crate::custody::{ReplicaMetadata, ReplicaNumber, ReplicaSummary, ReplicaTakeoverStage};
 use crate::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, StoreTable};
 use crate::thin::SmallCodeSort;
 
@@ -41,18 +41,18 @@ pub(in crate::broker) struct HeldReplicasLock(Mutex<HeldReplicas>);
 #[derive(Debug, Default)]
 pub struct HeldReplicas {
     blocks: Arc<BlockStore>,
-    replicas: BTreeMap<ReplicaId, HeldNodeReplica>,
+    replicas: BTreeMap<ReplicaNumber, HeldNodeReplica>,
     /// The replicas that this node passes on to its own keeper. While a transfer is incomplete, the value is the last
     /// key sent.
-    passed: BTreeMap<ReplicaId, Option<Box<[u8]>>>,
+    passed: BTreeMap<ReplicaNumber, Option<Box<[u8]>>>,
     /// Pending disk writes for replicas' metadata and for dropped replicas; each replica tracks its own entries. `None`
     /// without a disk.
     for_disk: Option<StoreChanges>,
     /// The keys of dropped replicas that have still to be deleted from the disk.
-    dropped: BTreeMap<ReplicaId, PackedMap>,
+    dropped: BTreeMap<ReplicaNumber, PackedMap>,
     /// The replicas that this process has been receiving directly from their nodes, and has not merely restored from
     /// disk.
-    following: BTreeSet<ReplicaId>,
+    following: BTreeSet<ReplicaNumber>,
     /// The encoded changes of passed-on replicas that this node has still to send to its own keeper.
     for_keeper: Vec<u8>,
 }
@@ -123,11 +123,11 @@ impl HeldReplicasLock {
 }
 
 impl HeldReplicas {
-    pub fn get(&self, id: ReplicaId) -> Option<&HeldNodeReplica> {
+    pub fn get(&self, id: ReplicaNumber) -> Option<&HeldNodeReplica> {
         self.replicas.get(&id)
     }
 
-    pub fn get_mut(&mut self, id: ReplicaId) -> Option<&mut HeldNodeReplica> {
+    pub fn get_mut(&mut self, id: ReplicaNumber) -> Option<&mut HeldNodeReplica> {
         self.replicas.get_mut(&id)
     }
 
@@ -143,7 +143,7 @@ impl HeldReplicas {
 
     /// Describes all replicas. A replica that was passed on inside another one comes after that one.
     pub fn list(&self) -> Vec<ReplicaSummary> {
-        let describe = |(id, replica): (&ReplicaId, &HeldNodeReplica)| ReplicaSummary {
+        let describe = |(id, replica): (&ReplicaNumber, &HeldNodeReplica)| ReplicaSummary {
             id: *id,
             head: replica.head.clone(),
             nodes: self.owner_and_relaying_keepers(replica),
@@ -235,7 +235,7 @@ impl HeldReplicas {
 
     /// Applies a change of a nested replica: one that the node replicated in `container` holds, and passes on to this
     /// node.
-    fn apply_nested_replica_change(&mut self, container: ReplicaId, key: &[u8], value: Option<&[u8]>) {
+    fn apply_nested_replica_change(&mut self, container: ReplicaNumber, key: &[u8], value: Option<&[u8]>) {
         let Some((id, key)) = key.split_first_chunk() else { return };
         let id = hash_into_replica_id(container, u64::from_be_bytes(*id));
         if !key.is_empty() {
@@ -256,7 +256,7 @@ impl HeldReplicas {
     }
 
     /// Gives a key of a replica a value, or removes it.
-    pub fn set(&mut self, id: ReplicaId, key: StoreKey, value: Option<&[u8]>) {
+    pub fn set(&mut self, id: ReplicaNumber, key: StoreKey, value: Option<&[u8]>) {
         if let Some(replica) = self.replicas.get_mut(&id) {
             if self.passed.contains_key(&id) {
                 append_replicated_change(
@@ -271,7 +271,7 @@ impl HeldReplicas {
     }
 
     /// Removes about `max` keys of a dropped replica from the disk.
-    fn purge_dropped_replica_keys(&mut self, id: ReplicaId, mut max: usize) {
+    fn purge_dropped_replica_keys(&mut self, id: ReplicaNumber, mut max: usize) {
         let Some((keys, changes)) = self.dropped.get_mut(&id).zip(self.for_disk.as_mut()) else { return };
         while max > 0 && !keys.is_empty() {
             max = max.saturating_sub(keys.remove_first_entries(|entry| {
@@ -285,7 +285,7 @@ impl HeldReplicas {
         }
     }
 
-    fn set_replica_header(&mut self, id: ReplicaId, head: ReplicaMetadata) {
+    fn set_replica_header(&mut self, id: ReplicaNumber, head: ReplicaMetadata) {
         // Finish deleting any dropped replica with this number. After a restart, its keys would seem to belong to the
         // new one.
         self.purge_dropped_replica_keys(id, usize::MAX);
@@ -299,7 +299,7 @@ impl HeldReplicas {
         self.relay_header_to_keeper(id);
     }
 
-    fn relay_header_to_keeper(&mut self, id: ReplicaId) {
+    fn relay_header_to_keeper(&mut self, id: ReplicaNumber) {
         if let Some((replica, last)) = self.replicas.get(&id).zip(self.passed.get(&id)) {
             let head = ReplicaMetadata { is_arriving: last.is_some(), ..replica.head.clone() };
             append_replicated_change(
@@ -311,7 +311,7 @@ impl HeldReplicas {
         }
     }
 
-    pub fn update_replica_header(&mut self, id: ReplicaId, change: impl FnOnce(&mut ReplicaMetadata)) {
+    pub fn update_replica_header(&mut self, id: ReplicaNumber, change: impl FnOnce(&mut ReplicaMetadata)) {
         let Some(former) = self.replicas.get(&id).map(|replica| &replica.head) else { return };
         let mut head = former.clone();
         change(&mut head);
@@ -321,12 +321,12 @@ impl HeldReplicas {
     }
 
     /// Raises the takeover stage of a replica to `stage`. The stage never goes back.
-    pub fn advance(&mut self, id: ReplicaId, stage: ReplicaTakeoverStage) {
+    pub fn advance(&mut self, id: ReplicaNumber, stage: ReplicaTakeoverStage) {
         self.update_replica_header(id, |head| head.stage = head.stage.max(stage));
     }
 
     /// Records in a replica whether this keeper has seen the replicated node fall silent. The mark survives a restart.
-    pub fn note_silent(&mut self, id: ReplicaId, is_silent: bool) {
+    pub fn note_silent(&mut self, id: ReplicaNumber, is_silent: bool) {
         if self.following.contains(&id) && self.is_marked_synced_until_silent(id) != is_silent {
             self.set(
                 id,
@@ -338,19 +338,19 @@ impl HeldReplicas {
 
     /// Marks a replica as possibly outdated, because its node may have kept running while this process was suspended.
     /// The next batch from that node clears the mark.
-    pub fn note_unfollowed(&mut self, id: ReplicaId) {
+    pub fn note_unfollowed(&mut self, id: ReplicaNumber) {
         self.note_silent(id, false);
         self.following.remove(&id);
     }
 
-    fn is_marked_synced_until_silent(&self, id: ReplicaId) -> bool {
+    fn is_marked_synced_until_silent(&self, id: ReplicaNumber) -> bool {
         self.replicas.get(&id).is_some_and(|replica| {
             replica.values(LAST_SAVED_BATCH_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY).next().is_some()
         })
     }
 
     /// Starts or stops passing another node's replica on to this node's own keeper.
-    pub fn pass_on(&mut self, id: ReplicaId, is_passed: bool) {
+    pub fn pass_on(&mut self, id: ReplicaNumber, is_passed: bool) {
         if is_passed && self.replicas.contains_key(&id) && !self.passed.contains_key(&id) {
             self.passed.insert(id, Some(Box::default()));
             self.relay_header_to_keeper(id);
@@ -387,7 +387,7 @@ impl HeldReplicas {
     }
 
     /// Removes a client's session from a replica.
-    pub fn remove_session(&mut self, id: ReplicaId, client: &str) {
+    pub fn remove_session(&mut self, id: ReplicaNumber, client: &str) {
         for key in self.replicas.get(&id).map(|replica| replica.keys_of(client)).unwrap_or_default() {
             self.set(id, key, None);
         }
@@ -396,14 +396,14 @@ impl HeldReplicas {
 
     /// Hides a replica's sessions that have not changed after `batch`, if possible, and then marks the replica as
     /// partial.
-    pub fn skip_unchanged(&mut self, id: ReplicaId, batch: u64) {
+    pub fn skip_unchanged(&mut self, id: ReplicaNumber, batch: u64) {
         if self.replicas.get_mut(&id).is_some_and(|replica| replica.skip_unchanged(batch)) {
             self.update_replica_header(id, |head| head.is_partial = true);
         }
     }
 
     /// Removes all entries of a replica, except those of the tables in `but`.
-    pub fn clear(&mut self, id: ReplicaId, but: &[StoreTable]) {
+    pub fn clear(&mut self, id: ReplicaNumber, but: &[StoreTable]) {
         self.replicas.get(&id).inspect(|replica| self.blocks.lend(replica.runs.blocks().map(BlockRef::name)));
         let stays = |key: &[u8]| but.iter().any(|table| key.starts_with(&replica_entry_key(*table, &[])));
         let all = self.replicas.get(&id).into_iter().flat_map(|replica| replica.after(&[]));
@@ -429,7 +429,7 @@ impl HeldReplicas {
     }
 
     /// Returns the replicas of further nodes that were passed on inside the replica `id`.
-    pub fn children(&self, id: ReplicaId) -> Vec<ReplicaId> {
+    pub fn children(&self, id: ReplicaNumber) -> Vec<ReplicaNumber> {
         self.replicas
             .iter()
             .filter(|(_, replica)| replica.head.parent == Some(id))
@@ -438,7 +438,7 @@ impl HeldReplicas {
     }
 
     /// Drops a replica, and the replicas that were passed on inside it.
-    pub fn forget(&mut self, id: ReplicaId) {
+    pub fn forget(&mut self, id: ReplicaNumber) {
         self.pass_on(id, false);
         self.following.remove(&id);
         let Some(replica) = self.replicas.remove(&id) else { return };
@@ -451,13 +451,13 @@ impl HeldReplicas {
     }
 }
 
-fn collect_replica_changes(id: ReplicaId, replica: &mut HeldNodeReplica, changes: &mut StoreChanges) {
+fn collect_replica_changes(id: ReplicaNumber, replica: &mut HeldNodeReplica, changes: &mut StoreChanges) {
     replica.take_unwritten(|key, value| {
         changes.set(HELD_REPLICAS_TABLE, &StoreKey::joined(&id.to_be_bytes(), key), value.map(<[u8]>::to_vec))
     });
 }
 
 /// Hashes two numbers into the identifier of a replica.
-fn hash_into_replica_id(one: u64, other: u64) -> ReplicaId {
+fn hash_into_replica_id(one: u64, other: u64) -> ReplicaNumber {
     (one.rotate_left(23) ^ other).wrapping_mul(0x9e37_79b9_7f4a_7c15)
 }

@@ -28,7 +28,7 @@ use crate::cluster::forward::ForwardStreamId;
 use crate::cluster::shared::NamedBacklogs;
 use crate::cluster::stream::ForwardStreamSnapshot;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{ReplicaId, ReplicaTakeoverStage};
+use crate::custody::{ReplicaNumber, ReplicaTakeoverStage};
 use crate::machine::clock::InstantWallConverter;
 use crate::message::PortableMessage;
 use crate::session::image::MovedMessageAcceptor;
@@ -36,7 +36,7 @@ use crate::session::image::MovedMessageAcceptor;
 impl BrokerStorage {
     /// Takes over the messages that a replica's node had still to forward to other nodes. See
     /// [`ReplicaHost::inherit_streams`](crate::cluster::host::ReplicaHost::inherit_streams).
-    pub(crate) fn inherit_streams(&self, id: ReplicaId) {
+    pub(crate) fn inherit_streams(&self, id: ReplicaNumber) {
         let (Some(cluster), clocks) = (self.context.cluster(), InstantWallConverter::read()) else { return };
         let kept = self.replicas.lock();
         let Some(replica) = kept.get(id) else { return };
@@ -74,7 +74,7 @@ impl BrokerStorage {
 
     /// Completes a takeover: adopts a replica's forwards, delayed messages and group backlogs. See
     /// [`ReplicaHost::take_rest`](crate::cluster::host::ReplicaHost::take_rest).
-    pub(crate) fn take_rest(&self, id: ReplicaId) {
+    pub(crate) fn take_rest(&self, id: ReplicaNumber) {
         self.inherit_streams(id);
         let clocks = InstantWallConverter::read();
         let (delayed, mut shares) = {
@@ -118,7 +118,7 @@ impl BrokerStorage {
     /// wills.
     pub(crate) fn publish_replicated_wills(
         &self,
-        replica: ReplicaId,
+        replica: ReplicaNumber,
         after: Duration,
         now: Instant,
         mut publish: impl FnMut(&str, Stamp, PendingWill) -> bool,
@@ -160,13 +160,13 @@ impl BrokerStorage {
 impl HeldReplicas {
     /// Returns up to `max` wills that this keeper has published from a replica, and has not yet reported to the
     /// replicated node.
-    pub fn published_wills(&self, replica: ReplicaId, max: usize) -> Vec<PublishedWill> {
+    pub fn published_wills(&self, replica: ReplicaNumber, max: usize) -> Vec<PublishedWill> {
         let wills = self.get(replica).into_iter().flat_map(|replica| replica.numbered(PUBLISHED_WILLS_TABLE));
         wills.take(max).map(|(number, (client, claim))| (number, client, Stamp(claim))).collect()
     }
 
     /// Notes that a replica's node knows that these wills are published.
-    pub fn forget_published(&mut self, replica: ReplicaId, numbers: &[u64]) {
+    pub fn forget_published(&mut self, replica: ReplicaNumber, numbers: &[u64]) {
         let keys =
             numbers.iter().map(|number| replica_entry_key(PUBLISHED_WILLS_TABLE, &number.to_be_bytes()));
         keys.for_each(|key| self.set(replica, key, None));
@@ -174,7 +174,7 @@ impl HeldReplicas {
 
     /// Drops a replica. If its node has still to learn of a takeover or of published wills, keeps only the entries for
     /// that report.
-    pub fn retire(&mut self, replica: ReplicaId) {
+    pub fn retire(&mut self, replica: ReplicaNumber) {
         if self
             .get(replica)
             .is_some_and(|replica| !replica.has(PUBLISHED_WILLS_TABLE) && !replica.head.has_to_report)

@@ -30,7 +30,8 @@ impl Thread {
     /// Ends an RCU read section of this thread.
     #[inline]
     pub fn leave(&self) {
-        // `over` is increased before `depth` falls. So a thread that sees `depth` become zero need not check `over`.
+        // Count the outermost read section as ended (`over`) before closing it (`depth`). A thread that sees no open
+        // section then need not check the count.
         if self.depth.load(Ordering::Relaxed) == 1 {
             self.over.fetch_add(1, Ordering::Release);
         }

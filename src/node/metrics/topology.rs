@@ -2,7 +2,7 @@
 
 use super::page::MetricsPage;
 use crate::admin::view::LinkView;
-use crate::node::members::mesh::MemberPaths;
+use crate::node::members::topology::MemberPaths;
 
 impl MetricsPage {
     pub fn mesh(&mut self, links: &[LinkView], paths: &MemberPaths) {
