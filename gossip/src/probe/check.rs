@@ -124,9 +124,12 @@ impl FailureDetector {
         check: &LivenessCheck,
     ) -> Option<(LivenessCheckStage, Instant)> {
         let (stage, twelfths, _) = check.stage.next().filter(|(.., probes)| check.probes >= *probes)?;
+        // The first probes to a new member can be lost together: they wait for ARP, or leave before the network is measured.
+        let needs_all_probes =
+            member.health == MemberLiveness::Unknown || self.conditions().loss > HEAVY_PROBE_LOSS_RATIO;
         if stage == LivenessCheckStage::Overdue
             && check.probes < PROBES_PER_LIVENESS_CHECK
-            && self.conditions().loss > HEAVY_PROBE_LOSS_RATIO
+            && needs_all_probes
         {
             return None;
         }

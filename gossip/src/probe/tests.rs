@@ -39,6 +39,19 @@ fn a_longer_delay_makes_fewer_probes() {
 }
 
 #[test]
+fn a_new_member_on_a_slow_network_is_not_judged_by_its_first_probes() {
+    for seed in SEEDS {
+        let mut network = Network::new(3, seed);
+        network.delay = Duration::from_millis(300);
+        network.cut_where(|one, _| one == 0);
+        network.run(8000);
+        assert!(network.deaths.iter().all(|(_, judge, _)| *judge == 0));
+        network.run(20_000);
+        assert_eq!(network.deaths.iter().filter(|(.., dead)| *dead == 0).count(), 2);
+    }
+}
+
+#[test]
 fn all_nodes_see_a_death_in_time() {
     for (loss_percent, millis) in [(0, 3000), (30, 5000)] {
         for (seed, size) in SEEDS.zip([2, 3, 8, 30].into_iter().cycle()) {
