@@ -124,7 +124,7 @@ pub enum RetainedSourceConnection {
 /// What the bridge has done with a retained message from the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IncomingRetainedOutcome {
-    /// The message was forwarded to this node.
+    /// The bridge has published the other broker's retained message on this node.
     Passed,
     /// The message was dropped, because it came from this side or is a [repetition](RetainedCatchUp::is_resent_on_subscribe).
     Known,

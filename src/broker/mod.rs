@@ -23,7 +23,7 @@
 //! | `shared` | `ShareGroups` | gives each message of a shared subscription to one member |
 //! | `queues` | `JobQueues` | lends each job of a queue to one worker, until it is done or a dead letter |
 //! | `histories` | `Histories` | records publishes, ends old records, and gives records to their readers |
-//! | `delivery` | `Deliverer`, `Corrector` | gives a client its copy of a message, and the last retained one after a partition |
+//! | `delivery` | `Deliverer`, `MissedRetainedResender` | gives a client its copy of a message, and the last retained one after a partition |
 //! | `rules` | `RuleRunner` | makes rows of messages and events, and keeps them for the sinks |
 //! | `persistence` | `BrokerStorage` | collects changes for the disk and the keeper, and has the replicas of other nodes |
 //! | `delayed`, `retained` | `DelayedMessages`, `RetainedMessages` | keep these messages |

@@ -117,7 +117,7 @@ impl Session {
     }
 
     /// Returns the session for its next owner. This node goes on forwarding the client's publishes. For `own` and `reached`, see
-    /// [`Positions::export`](crate::custody::SessionCatchUpPositions::export).
+    /// [`SessionPositions::export`](crate::custody::SessionCatchUpPositions::export).
     pub fn export(&self, own: &mut SessionCatchUpRange, reached: &[(u64, u64)]) -> SessionProtocolSnapshot {
         let mut image = self.image();
         image.progress.unreleased = self.ids_awaiting_pubrel();

@@ -1,4 +1,4 @@
-//! One attempt to write rows to a target, and its result. The [`Inquiry`](super::inquiry::SinkRetryState) decides what follows.
+//! One attempt to write rows to a target, and its result. The [`SinkRetryState`](super::inquiry::SinkRetryState) decides what follows.
 
 use std::time::Duration;
 

@@ -178,7 +178,7 @@ impl Client {
         self.claiming.fetch_sub(1, Ordering::AcqRel);
     }
 
-    /// Returns whether the session is offline and packed into a [`Sleeper`]. Takes no lock.
+    /// Returns whether the session is offline and packed into a [`PackedOfflineSession`]. Takes no lock.
     pub fn is_packed_offline(&self) -> bool {
         self.is_asleep.load(Ordering::Relaxed)
     }

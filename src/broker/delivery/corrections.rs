@@ -98,7 +98,7 @@ impl Deliverer {
         correction: &Arc<RetainedCorrection>,
         batch: &mut FlushAndMetricsBatch,
     ) {
-        // The session has got a publish of this topic late, perhaps this very message. `correct_late` will compare it
+        // The session has got a publish of this topic late, perhaps this very message. `resend_after_late_publishes` will compare it
         // with the retained message, and correct it if necessary.
         if self.corrections.last.has_come_late(client, &correction.topic) {
             return;

@@ -260,7 +260,7 @@ impl ClusterContext {
     }
 
     /// Sets the time after which the node assumes that it was suspended, and stops reading from clients. See
-    /// [`Pulse::may_read_clients_until`](crate::custody::SuspensionDetector::may_read_clients_until).
+    /// [`SuspensionDetector::may_read_clients_until`](crate::custody::SuspensionDetector::may_read_clients_until).
     pub(super) fn set_suspension_deadline(&self, until: Option<Instant>) {
         self.trusted_ms.store(
             until.map_or(u64::MAX, |until| (until - self.created).as_millis() as u64),
@@ -295,7 +295,7 @@ impl ClusterContext {
     }
 
     /// Returns the [awaited](LongWork::awaited) work that is left on this node and each reachable one, in thousands of
-    /// sessions, by node and kind of work. A [`Patience`](crate::custody::ProgressDeadline) keeps waiting while that work
+    /// sessions, by node and kind of work. A [`ProgressDeadline`](crate::custody::ProgressDeadline) keeps waiting while that work
     /// progresses.
     pub fn session_work_left_by_node(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
         let others =

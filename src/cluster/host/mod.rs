@@ -243,7 +243,7 @@ pub trait DepartingSessionHandle: Send + Sync {
     fn claim(&self) -> u64;
 
     /// Returns the session's encoded snapshot, or `None` if the session has ended or is in use again. `is_far` says
-    /// whether the new owner is in another site. See [`Positions::export`](crate::custody::SessionCatchUpPositions::export).
+    /// whether the new owner is in another site. See [`SessionPositions::export`](crate::custody::SessionCatchUpPositions::export).
     fn state(
         &self,
         own: &mut SessionCatchUpRange,

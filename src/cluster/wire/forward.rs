@@ -42,7 +42,7 @@ pub struct ForwardedGroupDelivery<'a> {
     pub name: &'a str,
     /// The group's topic filter.
     pub filter: &'a str,
-    /// See [`Choice::key`](crate::router::GroupMemberSelector::key).
+    /// See [`GroupMemberSelector::key`](crate::router::GroupMemberSelector::key).
     pub key: u64,
     /// The number under which the origin keeps the message until a member acknowledges it, or 0 if it does not keep it.
     pub copy: u64,
