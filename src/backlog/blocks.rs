@@ -252,7 +252,7 @@ impl BlockStore {
 
     // Runs.
 
-    /// Adds a new block. With `is_payload_shared`, it belongs to a backlog that other nodes may get.
+    /// Adds a new block. With `is_shared`, it belongs to a backlog that other nodes may get.
     pub(super) fn create(&self, bytes: Bytes, is_shared: bool) -> BlockRef {
         let mut table = self.table.lock();
         // Block names count up from a random number, so that no two incarnations of any nodes use the same name.
@@ -273,7 +273,7 @@ impl BlockStore {
     }
 
     /// Returns an existing block for reuse by another backlog, if it is present and in use. A backlog that other nodes
-    /// may get (`is_payload_shared`) can only reuse a block that is marked as shared.
+    /// may get (`is_shared`) can only reuse a block that is marked as shared.
     pub(super) fn find(&self, name: u64, is_shared: bool) -> Option<BlockRef> {
         let table = self.table.lock();
         let slot = table.slots.get(&name)?;

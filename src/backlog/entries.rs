@@ -243,7 +243,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.slots.get(self.slots.partition_point(|slot| slot.run.last() < number)).map(|slot| &slot.run)
     }
 
-    /// Returns the first run (stored group of messages) for which `was_just_reachable` is true. The search is binary, so the
+    /// Returns the first run (stored group of messages) for which `is_reached` is true. The search is binary, so the
     /// predicate must be true for all later runs.
     pub fn first_run(&self, is_reached: impl Fn(&MessageRun) -> bool) -> Option<&MessageRun> {
         self.slots.get(self.slots.partition_point(|slot| !is_reached(&slot.run))).map(|slot| &slot.run)
@@ -565,7 +565,7 @@ impl<T: BacklogEntry> Backlog<T> {
         self.slots.iter().all(|slot| slot.state == RunLoadState::Unloaded)
     }
 
-    /// Merges the last two runs (stored groups of messages) if together they have less than `bytes_per_message_run`, and no message
+    /// Merges the last two runs (stored groups of messages) if together they have less than `run_bytes`, and no message
     /// is in memory.
     pub fn join_last_runs(&mut self, run_bytes: usize) {
         let Some(at) = self.slots.len().checked_sub(2) else { return };

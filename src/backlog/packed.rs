@@ -62,7 +62,7 @@ impl<T: BacklogEntry> PackedBacklog<T> {
         (backlog, new)
     }
 
-    /// Returns whether a further entry leaves the backlog short, with less than `bytes_per_message_run` in memory.
+    /// Returns whether a further entry leaves the backlog short, with less than `run_bytes` in memory.
     pub fn has_room(&self, entry: &T, run_bytes: usize) -> bool {
         self.loose.len() < PACKED_BACKLOG_ENTRIES_MAX && self.loose_bytes() + entry.size() < run_bytes
     }

@@ -89,7 +89,7 @@ fn create_block(
 }
 
 impl<T: BacklogEntry> Backlog<T> {
-    /// Returns whether it is worth moving entries into a block: `bytes_per_message_run` are new, and in memory beyond `window`
+    /// Returns whether it is worth moving entries into a block: `run_bytes` are new, and in memory beyond `window`
     /// bytes.
     #[inline]
     pub fn has_run_to_seal(&self, window: usize, run_bytes: usize) -> bool {
@@ -97,7 +97,7 @@ impl<T: BacklogEntry> Backlog<T> {
     }
 
     /// Moves in-memory entries into blocks, except the `window` bytes that a receiver at message `from` takes next. All
-    /// entries must have numbers. `is_payload_shared` says whether other nodes may get the backlog. Returns the moved entries.
+    /// entries must have numbers. `is_shared` says whether other nodes may get the backlog. Returns the moved entries.
     pub fn seal(
         &mut self,
         (from, window): (u64, usize),

@@ -43,7 +43,7 @@ impl ClusterAge {
     }
 
     /// Compares this node's founding time with those of the reachable members, and reports a possible loss if it has
-    /// accepted publishes apart from an older cluster. Called periodically. `has_lost_disk_state` is `None` until the node
+    /// accepted publishes apart from an older cluster. Called periodically. `was_emptied` is `None` until the node
     /// serves clients. If it is `Some(true)`, all publishes of earlier incarnations count as one further publish.
     pub(super) fn review(
         &self,

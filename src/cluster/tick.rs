@@ -3,9 +3,19 @@
 //! | cause | the parts that run |
 //! |---|---|
 //! | the topology has [changed](super::ClusterContext::changes) | all, in the next round |
-//! | there was [activity](super::activity_signal) | those that follow it, and those whose `poll_timeout` now names the next round |
+//! | there was [activity](super::activity) | those that follow it, and those whose `poll_timeout` now names the next round |
 //! | the deadline of a part has come | that part |
 //! | the sweep, which is only a safety net | all |
+//!
+//! Besides its probes and a rare ping on each link, an idle node has these timers. They fall on common times, so
+//! together they wake the node twice a second.
+//!
+//! | every | work | why no signal starts it |
+//! |---|---|---|
+//! | 500 ms | the check for a suspension | A process notices only by a missed timer that it has stood still. |
+//! | 500 ms | the broker's tick; the wall clock; unused blocks | The clock may jump, and references are dropped silently. |
+//! | 1 s | the saver's sweep; short checks of sinks, sites and the identity file | They cost no further wake-up. |
+//! | 2 s | the cluster's sweep | It is the safety net. |
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -68,7 +68,7 @@ impl AsyncCondvar {
         }
     }
 
-    /// Waits while `awaits_confirmation` holds, at most until `deadline`. Returns whether it has ceased to hold.
+    /// Waits while `is_waiting` holds, at most until `deadline`. Returns whether it has ceased to hold.
     pub async fn wait_while(&self, deadline: Instant, is_waiting: impl Fn() -> bool) -> bool {
         tokio::time::timeout_at(deadline.into(), self.wait_until(|| !is_waiting())).await.is_ok()
     }
@@ -101,7 +101,7 @@ pub async fn sleep_to_aligned_tick(period: Duration) {
     tokio::time::sleep_until(next_aligned_tick(now.into_std(), period).into()).await;
 }
 
-/// Polls `awaits_confirmation` with growing pauses, at most until `deadline`. This is for rare waits that span many parts, such
+/// Polls `is_waiting` with growing pauses, at most until `deadline`. This is for rare waits that span many parts, such
 /// as those of a stop. Other waits use a [`AsyncCondvar`].
 pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
     let began = clock::now();

@@ -44,7 +44,7 @@ pub struct NodeLifecycle {
     admission: StartupWait,
     /// The rounds of questions to peers about earlier incarnations. `None` until this node has reached another node.
     rounds: Option<RecoveryRounds>,
-    /// `Some` during a round of questions to peers. The flag is the value of `have_rights_changed` when the round began.
+    /// `Some` during a round of questions to peers. The flag is the value of `is_outdated` when the round began.
     round: Option<bool>,
     /// Whether no session needs the messages any more that origins kept for this node's earlier incarnations.
     is_released: bool,
@@ -81,7 +81,7 @@ enum StartupWait {
     Replicas(ProgressDeadline<(NodeName, usize)>),
     /// The node waits for the other members' gossip, at most until this deadline.
     Announcements(Instant),
-    /// The wait is over. `has_lost_disk_state` says that the node's disk was empty, but a keeper had an earlier incarnation.
+    /// The wait is over. `was_emptied` says that the node's disk was empty, but a keeper had an earlier incarnation.
     Over { was_emptied: bool },
 }
 

@@ -52,7 +52,7 @@ pub enum SpanContent {
 }
 
 impl HistoryAnswerMerge {
-    /// Begins a round of questions to all nodes that are [due](HistoryAnswerMerge::is_latency_sample_due).
+    /// Begins a round of questions to all nodes that are [due](HistoryAnswerMerge::is_due).
     pub fn begin_round(&mut self) {
         self.newest_before = self.newest;
     }

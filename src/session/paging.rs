@@ -54,7 +54,7 @@ impl Session {
                 >= blocks.budget().bytes_per_message_run() / BURST_BLOCK_SIZE_DIVISOR
     }
 
-    /// Seals the queued messages, but for the next `window` bytes if the client is connected. `is_payload_shared` says whether
+    /// Seals the queued messages, but for the next `window` bytes if the client is connected. `is_shared` says whether
     /// other nodes may get the session.
     pub fn seal(
         &mut self,

@@ -25,7 +25,7 @@ impl OperatorLogin {
         format!("{content}~{}", BASE64_URL_SAFE_NO_PAD.encode(signature))
     }
 
-    /// Returns the login in a text, if it is signed with the key that `affinity_key_of` returns for its operator.
+    /// Returns the login in a text, if it is signed with the key that `key_of` returns for its operator.
     pub(super) fn verified<'a>(
         text: &str,
         key_of: impl FnOnce(&str) -> Option<&'a str>,

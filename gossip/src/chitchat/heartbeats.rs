@@ -2,6 +2,7 @@
 //!
 //! They judge all others by the heartbeats in chitchat's exchanges, and are judged by theirs. So while one of them runs, this
 //! node has a round of exchanges in each `gossip_interval`. The file can go as a whole with the support for that release.
+//! The broker's `cluster::sets::introductions` and its uses of `Link::is_quiet` also exist only for these members.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

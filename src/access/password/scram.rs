@@ -10,7 +10,7 @@ use ring::{digest, hmac, pbkdf2};
 
 use super::hash::InvalidVerifier;
 
-/// A user's verifier. Its text form is `SCRAM-SHA-256$NEW_SCRAM_VERIFIER_ITERATIONS:SALT$STORED_KEY:SERVER_KEY`, with salt and keys in
+/// A user's verifier. Its text form is `SCRAM-SHA-256$ITERATIONS:SALT$STORED_KEY:SERVER_KEY`, with salt and keys in
 /// base64, as in PostgreSQL. An attacker who steals it can pretend to be the server and can guess passwords, but cannot
 /// log in with it.
 #[derive(Clone)]

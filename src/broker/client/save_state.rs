@@ -107,7 +107,7 @@ impl ClientState {
             .map(|saving| &saving.gate)
     }
 
-    /// Returns the tracker of the session's saved state, if a new message has to be saved. `is_payload_shared` says whether the
+    /// Returns the tracker of the session's saved state, if a new message has to be saved. `is_shared` says whether the
     /// message comes through a shared subscription.
     #[inline]
     pub fn save_state_for(&mut self, is_shared: bool) -> Option<&mut SessionSaveState> {

@@ -61,7 +61,7 @@ impl LastRetainedPublishes {
         self.sessions.lock()
     }
 
-    /// Forgets sessions with nothing left to compare. Returns the clients whose last update has a time that `is_latency_sample_due`
+    /// Forgets sessions with nothing left to compare. Returns the clients whose last update has a time that `is_due`
     /// accepts.
     pub fn due(&self, is_due: impl Fn(Instant) -> bool) -> Vec<Arc<Client>> {
         let mut all = self.lock();

@@ -201,7 +201,7 @@ impl SessionInstaller {
             let own = &state.record.lineage.ancestry;
             other.ancestry.clear_recovered_if_known_to(own);
             (descends, former_filters) = (own.includes(&other.ancestry), None);
-            // Origins resend to a restarted node what its disk lacks. `replica_positions_by_origin` identifies those duplicates.
+            // Origins resend to a restarted node what its disk lacks. `had_below` identifies those duplicates.
             had_below = other.ancestry.fresh.take().map(|_| own.notes.had_below.clone()).unwrap_or_default();
         }
         let SessionSnapshot { head, mut body, ancestry } = other;

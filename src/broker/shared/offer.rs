@@ -102,7 +102,7 @@ impl<'a, 'f> GroupDeliveryAttempt<'a, 'f> {
         self.enqueue_for_first_with_room(in_turn, |_, qos| qos > QoS::AtMostOnce, true)
     }
 
-    /// Like [`GroupDeliveryAttempt::give_to_first_eligible`], but skips members whose queues are full. With `is_pinned_to_one_member`, stops at the first full member.
+    /// Like [`GroupDeliveryAttempt::give_to_first_eligible`], but skips members whose queues are full. With `is_firm`, stops at the first full member.
     fn enqueue_for_first_with_room<'m>(
         &mut self,
         members: impl Iterator<Item = &'m ShareMember<Subscriber>>,

@@ -9,9 +9,9 @@ use crate::codec::packet::QoS;
 use crate::router::{PeerGroupMembers, PeerIndex, ShareGroup, ShareTarget};
 use crate::session::Session;
 
-/// The bytes that a group's members may have queued together, in multiples of `bytes_per_message_run` (a backlog's paging unit).
+/// The bytes that a group's members may have queued together, in multiples of `run_bytes` (a backlog's paging unit).
 const GROUP_QUEUE_PAGING_UNITS_MAX: usize = 8;
-/// However large a group is, each member may queue `bytes_per_message_run` (a backlog's paging unit) divided by this number.
+/// However large a group is, each member may queue `run_bytes` (a backlog's paging unit) divided by this number.
 const GROUP_MEMBER_QUEUE_MIN_DIVISOR: usize = 16;
 
 /// The limits that decide whether a group's members, here and on other nodes, may be given another message.

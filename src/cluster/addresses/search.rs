@@ -20,7 +20,7 @@ pub struct MdnsSearch {
 
 impl MdnsSearch {
     /// Returns whether to restart the mDNS queries now: on the first call, if a member is newly missing, or if no query
-    /// is running (`is_browsing`). Restarts are at least `MDNS_QUERY_RESTART_PAUSE` apart.
+    /// is running (`is_asking`). Restarts are at least `MDNS_QUERY_RESTART_PAUSE` apart.
     pub fn poll_restart(&mut self, missing: BTreeSet<NodeName>, is_asking: bool, now: Instant) -> bool {
         self.sought.retain(|name| missing.contains(name));
         self.is_restart_wanted = self.sought != missing || !is_asking;

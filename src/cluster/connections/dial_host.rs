@@ -191,7 +191,7 @@ pub async fn dial_site(cluster: &Arc<Cluster>, site: &SiteName, host: &str) {
 
 /// Replaces a working WAN link by one over the transport `to`. The future ends when the new link has ended.
 ///
-/// The old link loses its last frames, which breaks off a session's move. With `may_yield_to_session_move`, the old link stays if a
+/// The old link loses its last frames, which breaks off a session's move. With `may_yield`, the old link stays if a
 /// session is moving.
 pub fn change_transport(
     cluster: Arc<Cluster>,

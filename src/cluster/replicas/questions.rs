@@ -57,7 +57,7 @@ impl<'a> PeerQuestionRounds<'a> {
         }
     }
 
-    /// Like [`PeerQuestionRounds::next_busy_tick`], for long pauses. They end when `has_identity_changed` returns `true`.
+    /// Like [`PeerQuestionRounds::next_busy_tick`], for long pauses. They end when `has_news` returns `true`.
     pub async fn next_round_or_news(&mut self, mut has_news: impl FnMut() -> bool) {
         loop {
             wakeups::sleep_to_aligned_tick(QUESTION_PAUSE_CHECK_EVERY).await;

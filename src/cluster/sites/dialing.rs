@@ -23,7 +23,7 @@ const NEVER_LINKED_SITE_REDIAL_PAUSE: Duration = Duration::from_secs(6 * 3600);
 pub struct SiteDialTarget<'a> {
     /// The addresses of the other site's nodes, the most promising first.
     pub addresses: &'a [String],
-    /// Whether this site has a direct WAN link to the other site. `was_just_reachable` also counts paths through third sites.
+    /// Whether this site has a direct WAN link to the other site. `is_reached` also counts paths through third sites.
     pub has_wan_link: bool,
     pub is_reached: bool,
     /// The number of nodes of this site that dial before this node.

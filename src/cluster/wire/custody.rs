@@ -200,11 +200,11 @@ pub type HeirForward = (u64, PublishNumberAndStamp, PortableMessage);
 pub enum CatchUpMessage {
     /// Asks for the next publishes that the sessions have missed.
     Read(u64, CatchUpRequest),
-    /// The answer to `CatchUpRequest`. The final answer also lists the origins of its site that the sender reaches.
+    /// The answer to `Read`. The final answer also lists the origins of its site that the sender reaches.
     Reply(u64, StreamReadReply<PortableMessage>, Vec<u64>),
-    /// Asks whether the receiver still works on the `CatchUpRequest` with this number.
+    /// Asks whether the receiver still works on the `Read` with this number.
     Probe(u64),
-    /// The answer to `Probe` if the sender is not working on that `CatchUpRequest`.
+    /// The answer to `Probe` if the sender is not working on that `Read`.
     Lost(u64),
 }
 

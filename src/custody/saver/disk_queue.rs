@@ -83,7 +83,7 @@ impl DiskWriteScheduler {
         self.queued.get_or_insert(batch);
     }
 
-    /// Asks for a sync as soon as this batch is written. With `needs_maintenance_sync`, the job runs even if everything is synced,
+    /// Asks for a sync as soon as this batch is written. With `has_upkeep`, the job runs even if everything is synced,
     /// because it also does the store's maintenance.
     pub fn request_sync(&mut self, batch: u64, has_upkeep: bool) {
         if has_upkeep || self.unsynced.or(self.first_unwritten()).is_some() {

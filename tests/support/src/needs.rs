@@ -4,7 +4,7 @@ use std::io::{Write, stderr};
 use std::process::Command;
 use std::thread;
 
-/// Returns `is_present_or_unreadable`. If it is false, prints that the test is skipped; the caller then ends the test.
+/// Returns `is_there`. If it is false, prints that the test is skipped; the caller then ends the test.
 ///
 /// # Panics
 /// If it is false and `RUMORMQ_REQUIRE_CLIENTS=1` is set.
