@@ -46,7 +46,7 @@ pub struct Config {
     /// How long a node may be dead before it is dropped. When it returns later, it must begin a new lane.
     pub forget_after: Duration,
     /// How long a cleared key of a stamped set is remembered, so that no older value comes back. It must exceed
-    /// [`silent_member_route_expiry`](Config::silent_member_route_expiry), because a node that returns within that time brings everything it had. A
+    /// [`forget_after`](Config::forget_after), because a node that returns within that time brings everything it had. A
     /// longer time costs memory for every cleared key.
     pub tombstone_ttl: Duration,
     /// How long a [retired](crate::Node::retire) key is remembered after every known incarnation has acknowledged it,

@@ -201,7 +201,7 @@ impl Node {
     ///
     /// # Panics
     /// If there are more than 256 sets, or if [`tombstone_ttl`](Config::tombstone_ttl) does not exceed
-    /// [`silent_member_route_expiry`](Config::silent_member_route_expiry).
+    /// [`forget_after`](Config::forget_after).
     pub fn new(config: Config, me: IncarnationId, sets: &[SetSpec], now: Instant) -> Node {
         assert!(config.outlives_absence(), "tombstone_ttl must exceed forget_after");
         let make_set = |(index, spec): (usize, &SetSpec)| {

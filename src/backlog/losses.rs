@@ -215,7 +215,7 @@ impl LossReason {
 }
 
 impl Losses {
-    /// Counts a loss, with whether it is certain. Only [`Blocks::note_messages_removed`](super::BlockStore::note_messages_removed) calls this.
+    /// Counts a loss, with whether it is certain. Only [`BlockStore::note_messages_removed`](super::BlockStore::note_messages_removed) calls this.
     pub(super) fn add(
         &self,
         reason @ (_, is_certain): (LossReason, bool),

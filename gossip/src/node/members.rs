@@ -620,13 +620,13 @@ impl Node {
         self.hold = at_most;
     }
 
-    /// Keeps incarnations that have not been live for [`Config::silent_member_route_expiry`](crate::Config::silent_member_route_expiry), until
+    /// Keeps incarnations that have not been live for [`Config::forget_after`](crate::Config::forget_after), until
     /// [`Node::forget`] is called for them. This is for applications that wait longer for some incarnations.
     pub fn leave_forgetting_to_caller(&mut self) {
         self.forgets = false;
     }
 
-    /// Returns the incarnations that have not been live for [`Config::silent_member_route_expiry`](crate::Config::silent_member_route_expiry), each
+    /// Returns the incarnations that have not been live for [`Config::forget_after`](crate::Config::forget_after), each
     /// with the time for which that has been so.
     pub fn overdue(&self, now: Instant) -> impl Iterator<Item = (&IncarnationId, Duration)> {
         let down = self

@@ -93,7 +93,7 @@ impl ClientAccessControl {
     }
 
     /// Replaces the users and rules. They apply to clients that connect, and to new publishes and subscriptions of all
-    /// clients. Call `Subscriptions::enforce_access_rules` for existing subscriptions.
+    /// clients. Call `SubscriptionManager::enforce_access_rules` for existing subscriptions.
     pub fn replace_access(&self, config: AccessConfig) {
         let mut access = self.access.write();
         *access = Arc::new(access.reconfigured(config));

@@ -364,7 +364,7 @@ pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
 /// Identifies a retained message that was written to the replicated set of retained messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RetainedWrite {
-    /// The number to wait for with [`Sets::confirm_when_retained_replicated`](super::sets::ReplicatedSets::confirm_when_retained_replicated).
+    /// The number to wait for with [`ReplicatedSets::confirm_when_retained_replicated`](super::sets::ReplicatedSets::confirm_when_retained_replicated).
     pub sequence: u64,
     /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
     pub stamp: Stamp,
