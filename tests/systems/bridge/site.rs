@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::{Packet, Publish, QoS};
@@ -120,13 +121,23 @@ impl Site {
     /// Waits until the other broker has handled all that the bridge has sent, and the bridge has the answers. The
     /// bridge must carry `sync/out` and `sync/in`.
     pub fn sync(&self) {
-        let (mut near, mut far) = (watcher(self.near(), "sync/in"), watcher(self.far(), "sync/out"));
+        // After a cut, the last marker of the previous call may come again, even before SUBACK (MQTT 5.0, 3.8.4).
+        static MARKERS: AtomicU64 = AtomicU64::new(0);
+        let [mut near, mut far] =
+            [(self.near(), "sync/in"), (self.far(), "sync/out")].map(|(broker, topic)| {
+                let mut watcher = client(broker, "");
+                watcher.stream().set_read_timeout(Some(LONG)).expect("a timeout above zero");
+                watcher.sends(Packet::Subscribe(subscribe(1, &[(topic, options(Q1))])));
+                while !matches!(watcher.frame().expect("open").packet(), Packet::SubAck(_)) {}
+                watcher
+            });
         // The second time follows a PINGREQ that had to wait for an earlier one.
         for _ in 0..2 {
-            send(self.near(), Q1, "sync/out", "x");
-            until(&mut far, "x");
-            send(self.far(), Q1, "sync/in", "x");
-            until(&mut near, "x");
+            let marker = MARKERS.fetch_add(1, Ordering::Relaxed).to_string();
+            send(self.near(), Q1, "sync/out", &marker);
+            until(&mut far, &marker);
+            send(self.far(), Q1, "sync/in", &marker);
+            until(&mut near, &marker);
         }
     }
 }
