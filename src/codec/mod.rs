@@ -75,7 +75,7 @@ pub fn decode(frame: &[u8], version: ProtocolVersion) -> Result<Packet<'_>, Deco
 /// MQTT-3.2.2-20 and the like].
 ///
 /// # Errors
-/// The caller's fault, except for [`EncodeError::UnsendablePacket`]: that results from the receiver's limit, and
+/// The caller's fault, except for [`EncodeError::TooLarge`]: that results from the receiver's limit, and
 /// [MQTT-3.1.2-25] says what to do then. After an error `out` is unchanged.
 #[inline(always)]
 pub fn encode(
