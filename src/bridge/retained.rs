@@ -121,7 +121,7 @@ pub enum RetainedSourceConnection {
     Either,
 }
 
-/// What the bridge has done with a retained message from the other broker.
+/// The bridge's handling of a retained message from the other broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IncomingRetainedOutcome {
     /// The bridge has published the other broker's retained message on this node.

@@ -97,7 +97,7 @@ pub enum SuspectPacketSendPlan {
     SetAside,
 }
 
-/// What the bridge was waiting for when its connection to the other broker ended.
+/// The event that the bridge was waiting for when its connection to the other broker ended.
 pub enum PendingAtDisconnect<'a> {
     /// The packets with these keys had no answer, oldest first.
     Unanswered(Vec<u64>),

@@ -23,7 +23,7 @@ pub struct TakeoverAnswer {
 /// A node's answer to a node that has just started and asks about its own earlier incarnations.
 #[derive(Clone, Debug, Default)]
 pub struct RecoveryAnswer {
-    /// What the answering node still holds or needs of the asker's earlier incarnations.
+    /// The data that the answering node still holds or needs of the asker's earlier incarnations.
     pub holdings: TakeoverAnswer,
     /// Whether all state of the answering node is replicated, and the starting node that asks can get all retained
     /// messages.
@@ -55,7 +55,7 @@ pub struct SafeToStopAnswer {
 /// A node's answer to an origin that asks whether the messages it keeps for a departed node are still needed.
 #[derive(Clone, Debug)]
 pub struct MessagesNeededAnswer {
-    /// What the answering node still holds or needs of the departed node's state.
+    /// The data that the answering node still holds or needs of the departed node's state.
     pub holdings: TakeoverAnswer,
     /// The number of other nodes that the answering node can reach.
     pub reaches: usize,

@@ -34,7 +34,7 @@ pub enum LateClusterJoinStage {
     Answered,
 }
 
-/// What this node knows about the founding time of a reachable member's cluster.
+/// This node's knowledge of the founding time of a reachable member's cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MemberClusterAge {
     /// The member's gossip has not arrived yet.

@@ -32,7 +32,7 @@ pub struct Keeper {
     forget_after: Duration,
 }
 
-/// What a keeper currently observes of a node whose replica it holds.
+/// A keeper's current view of a node whose replica it holds.
 #[derive(Clone, Debug)]
 pub struct KeeperObservation {
     /// Whether this node is the one that has to act on the replica.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::backlog::LossReason;
 
-/// What one or more nodes know about an ended incarnation. It decides whether a possible loss is reported.
+/// The evidence of one or more nodes about an ended incarnation. It decides whether a possible loss is reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IncarnationEvidence {
     /// The serial number of the incarnation's last replica, and why that replica stopped receiving changes.
@@ -52,7 +52,7 @@ pub enum DiskStateCompleteness {
     Whole,
 }
 
-/// What one node knows about an ended incarnation's replica, in the format of cluster protocol 7.
+/// One node's evidence about an ended incarnation's replica, in the format of cluster protocol 7.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ReplicaEvidence {
     /// The incarnation whose state the replica holds.

@@ -72,7 +72,7 @@ pub struct LifecycleTimeouts {
     pub forget_after: Duration,
 }
 
-/// What a starting node is waiting for before it accepts clients.
+/// The condition that a starting node is waiting for before it accepts clients.
 #[derive(Debug)]
 enum StartupWait {
     /// The node waits for the replicated state of its peers.
@@ -85,7 +85,7 @@ enum StartupWait {
     Over { was_emptied: bool },
 }
 
-/// What a restarted node observes locally after a round of questions to its peers about its earlier incarnations.
+/// A restarted node's local observations after a round of questions to its peers about its earlier incarnations.
 #[derive(Clone, Debug, Default)]
 pub struct RecoveryView {
     /// The number of other nodes that this node can reach.

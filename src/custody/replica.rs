@@ -73,7 +73,7 @@ pub struct ReplicaSummary {
     pub has_followed: bool,
 }
 
-/// What a starting node has found on its disk from its earlier incarnations.
+/// The state that a starting node has found on its disk from its earlier incarnations.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StateOnDisk {
     /// Whether the disk had any saved state.

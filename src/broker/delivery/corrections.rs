@@ -28,7 +28,7 @@ const RETAINED_RESENDS_BEFORE_YIELD: usize = 256;
 /// The most topics whose publisher with No Local is remembered. Beyond that, the oldest is forgotten.
 const NO_LOCAL_TOPICS_MAX: usize = 1 << 20;
 
-/// What the node remembers about clients to decide which retained messages to resend to them as corrections. No other
+/// The node's notes on clients, which decide which retained messages to resend to them as corrections. No other
 /// lock is taken under these locks.
 pub(super) struct RetainedResendState {
     /// The stamp and the publisher of each retained message that No Local has withheld. Topics and clients are hashed.

@@ -83,7 +83,7 @@ pub enum UserEditError {
     #[error("user {name:?}: {reason}")]
     Invalid {
         name: String,
-        /// What is wrong with the change.
+        /// The reason why the change is refused.
         reason: &'static str,
     },
 }

@@ -62,7 +62,7 @@ impl InboundPathId {
     }
 }
 
-/// What to do with a forwarded message that has arrived, going by its sequence number.
+/// The action for a forwarded message that has arrived, going by its sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ForwardSequenceVerdict {
     /// The forward is the next in its stream. Deliver it.

@@ -87,7 +87,7 @@ pub enum CustodyMessage {
     /// These clients had sessions with these claims on an incarnation that is lost. The receiver owns their current
     /// sessions.
     LostClaims(Vec<(String, Stamp)>),
-    /// What the sender knows of a replica of the named node. It is sent before the answer to a question about that
+    /// The sender's knowledge of a replica of the named node. It is sent before the answer to a question about that
     /// node.
     Evidence(NodeName, ReplicaEvidence),
     /// No disk and no replica has the named node's sessions. The receiver reports the messages it kept for them as
