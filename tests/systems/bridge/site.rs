@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use support::client::{Client, Q0, Q1, ack, options, publish, subscribe};
+use support::describe::describe;
 use support::processes::{Launch, Process, awaits};
 
 use crate::bridge::line::Line;
@@ -121,14 +122,13 @@ impl Site {
     /// Waits until the other broker has handled all that the bridge has sent, and the bridge has the answers. The
     /// bridge must carry `sync/out` and `sync/in`.
     pub fn sync(&self) {
-        // After a cut, the last marker of the previous call may come again, even before SUBACK (MQTT 5.0, 3.8.4).
+        // After a cut, the last marker of the previous call may come again.
         static MARKERS: AtomicU64 = AtomicU64::new(0);
         let [mut near, mut far] =
             [(self.near(), "sync/in"), (self.far(), "sync/out")].map(|(broker, topic)| {
                 let mut watcher = client(broker, "");
                 watcher.stream().set_read_timeout(Some(LONG)).expect("a timeout above zero");
-                watcher.sends(Packet::Subscribe(subscribe(1, &[(topic, options(Q1))])));
-                while !matches!(watcher.frame().expect("open").packet(), Packet::SubAck(_)) {}
+                subscribe_amid_messages(&mut watcher, topic, Q1);
                 watcher
             });
         // The second time follows a PINGREQ that had to wait for an earlier one.
@@ -177,12 +177,17 @@ pub fn until(watcher: &mut Client, last: &str) -> Vec<String> {
     }
 }
 
+/// Subscribes, and expects this QoS to be granted. Skips the messages that come before SUBACK (MQTT 5.0, 3.8.4).
+fn subscribe_amid_messages(client: &mut Client, filter: &str, qos: QoS) {
+    client.sends(Packet::Subscribe(subscribe(1, &[(filter, options(qos))])));
+    let answer = std::iter::from_fn(|| client.frame()).find(|it| !matches!(it.packet(), Packet::Publish(_)));
+    assert_eq!(describe(&answer.expect("open").packet()), format!("SUBACK 1 {:#04x}", qos as u8));
+}
+
 /// Returns the retained messages below `r/`.
 pub fn retained(broker: SocketAddr) -> BTreeMap<String, String> {
     let mut reader = client(broker, "");
-    reader.sends(Packet::Subscribe(subscribe(1, &[("r/#", options(Q0))])));
-    // New messages may come before SUBACK.
-    while !matches!(reader.frame().expect("open").packet(), Packet::SubAck(_)) {}
+    subscribe_amid_messages(&mut reader, "r/#", Q0);
     reader.sends(Packet::PingReq);
     let mut found = BTreeMap::new();
     while let Packet::Publish(publish) = reader.frame().expect("open").packet() {
