@@ -124,7 +124,12 @@ impl Routing {
     /// Returns the topic filter to ask the authorization service (`acl_url`) about, without prefixes such as `$share/`.
     pub(crate) fn filter_for_authz_service<'a>(&self, client: &Client, text: &'a str) -> Cow<'a, str> {
         let (text, _) = self.exclusive.split(text);
-        if let Some(read) = self.replayed_topic_filter(client, text) {
+        if let Some(written) = self.replayed_topic_filter(client, text) {
+            // Records are checked by the rewritten FILTER. An answer about the written one could admit a reader that gets nothing.
+            let rewritten =
+                TopicFilter::parse(text).ok().and_then(|it| self.rewrite_replay_filter(client, it).ok());
+            let read =
+                rewritten.and_then(|it| self.replayed_topic_filter(client, it.as_str())).unwrap_or(written);
             let mountpoint = client.lock().record.identity.mountpoint().len();
             return read.as_str()[mountpoint..].to_owned().into();
         }

@@ -1,5 +1,6 @@
 """The forms `$jobs/` and `$replay/`, the names that are reserved, and workers with long jobs."""
 
+import json
 import re
 import subprocess
 import sys
@@ -13,6 +14,8 @@ from kit.nodes import PORTS, until
 from operated import acl, received, table
 
 pytestmark = pytest.mark.needs("mosquitto_sub")
+
+REWRITE = "[[rewrite]]\naction = 'all'\nsource = 'old/#'\nregex = '^old/(.*)$'\ndestination = 'farm/$1'\n"
 
 
 def read(port, topics, *flags):
@@ -36,14 +39,23 @@ def test_a_mountpoint_stands_behind_the_prefix(site):
 
 
 def test_rights_and_rewrites_apply(site):
-    rewrite = "[[rewrite]]\naction = 'all'\nsource = 'old/#'\nregex = '^old/(.*)$'\ndestination = 'farm/$1'\n"
-    node = site.node("a", "--config", site.file("a.toml", rewrite))
+    node = site.node("a", "--config", site.file("a.toml", REWRITE))
     declare(node, "farm/#", acl("pattern read farm/open"))
     node.publish("farm/shut")
     node.publish("farm/open", "one")
     assert read(node.mqtt, "$history/x/1h/old/open") == "farm/open one"
     assert "denied" in read(node.mqtt, "$jobs/x/#")
     assert read(node.mqtt, "$replay/x/1h/#") == "$replay/x/1h/farm/open one"
+
+
+def test_the_service_decides_about_the_rewritten_filter_of_a_replay(site):
+    port = site.serve(lambda _, body: (204 if json.loads(body)["topic"] in ("old/shut", "farm/open") else 403, "", {}))
+    node = site.node("a", "--config", site.file("a.toml", REWRITE), f"--acl-url=http://127.0.0.1:{port}/")
+    declare(node, "farm/#")
+    node.publish("farm/shut")
+    node.publish("farm/open", "one")
+    assert "denied" in read(node.mqtt, "$history/x/1h/old/shut")
+    assert read(node.mqtt, "$history/x/1h/old/open") == "farm/open one"
 
 
 def test_the_prefix_outlasts_a_restart(site):
