@@ -1,7 +1,7 @@
 //! The packet identifiers that a session may use before they are saved.
 //!
 //! A QoS 1 message is sent without a save. If the node is lost, the client may still acknowledge it, and that must not
-//! count for another message. So each save reserves the next [`PACKET_IDS_RESERVED_PER_SAVE`] identifiers, and a repersistent session skips
+//! count for another message. So each save reserves the next [`PACKET_IDS_RESERVED_PER_SAVE`] identifiers, and a restored session skips
 //! them.
 
 use crate::codec::packet::PacketId;

@@ -377,7 +377,7 @@ impl Peer {
         confirm_all(done, now);
     }
 
-    /// Returns when [`Peer::unneeded_origins_after_round`] has work, unless the peer gets or acknowledges a message before.
+    /// Returns when [`Peer::handle_round`] has work, unless the peer gets or acknowledges a message before.
     pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let state = self.state.lock();
         let keeps_any = state.stream.newest_kept_position() > 0 || state.letters.waiting_since().is_some();
