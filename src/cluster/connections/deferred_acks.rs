@@ -33,7 +33,7 @@ impl WaitingPublisher for DeferredAcks {
         if has_news && !self.is_held.load(Ordering::Relaxed) {
             let acknowledgement = received.acknowledgement(&self.floors.lock(), origin_id_of(&self.origin));
             drop(received);
-            self.peer.send(&self.origin, |out| acknowledgement.append(out));
+            self.peer.send_forward_ack(&self.origin, acknowledgement);
         }
     }
 }

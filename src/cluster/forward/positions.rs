@@ -72,7 +72,7 @@ impl ForwardStreams {
             {
                 let acknowledgement =
                     stream.lock().acknowledgement(&self.lock_retention_pins(), origin_id_of(&origin));
-                peer.send(&origin, |out| acknowledgement.append(out));
+                peer.send_forward_ack(&origin, acknowledgement);
             }
         }
     }

@@ -282,6 +282,17 @@ impl Peer {
         state.wake_path_writer();
     }
 
+    /// Queues an acknowledgement of forwards on both the direct link and the relayed path, as far as they exist.
+    ///
+    /// The peer may send on the link while this node still uses a relay, which can drop the acknowledgement. A sender on a
+    /// link never asks for it again, so a full window would stay full.
+    pub fn send_forward_ack(&self, origin: &IncarnationId, ack: ForwardAck) {
+        self.send_on_link(origin, |out| ack.append(out));
+        if self.state.lock().routed.is_some() {
+            self.send(origin, |out| ack.append(out));
+        }
+    }
+
     /// Takes the waiting frames for the writer of `link`, and leaves an empty buffer. Returns `false` if the link has
     /// been replaced.
     pub fn take_queue(&self, link: u64, buffer: &mut Vec<u8>, now: Instant) -> bool {
