@@ -21,8 +21,8 @@ class Stream:
         self.subscriber.subscribe(self.topic, qos)
         self.ended, self.thread = threading.Event(), threading.Thread(target=self.publish, daemon=True)
 
-    def start(self, rate: float = RATE) -> None:
-        self.began, self.rate = time.monotonic(), rate
+    def start(self, rate: float = RATE, sizes: list[int] = SIZES) -> None:
+        self.began, self.rate, self.sizes = time.monotonic(), rate, sizes
         self.thread.start()
 
     def publish(self) -> None:
@@ -33,7 +33,7 @@ class Stream:
                         device.connect(device.host)
                         self.reconnects += 1
             if self.publisher.is_connected:
-                self.publisher.publish(self.topic, self.published, self.qos, SIZES[self.published % len(SIZES)])
+                self.publisher.publish(self.topic, self.published, self.qos, self.sizes[self.published % len(self.sizes)])
                 self.published += 1
 
     def close(self) -> None:

@@ -50,7 +50,7 @@ class Case:
         self.stack.callback(self.cluster.close)
         self.nodes, self.hosts = self.cluster.nodes, self.network.hosts
 
-    def start(self, pairs: Iterable[Link]) -> None:
+    def start(self, pairs: Iterable[Link], **load: Any) -> None:
         """Starts the nodes, and streams with QoS 1 and 2 from the first node of each pair to the second."""
         self.cluster.start()
         self.say(f"{len(self.nodes)} nodes have formed a cluster")
@@ -59,7 +59,7 @@ class Case:
                 stream = Stream(self.connect(source), self.connect(to), f"stream/{source}/{to}/{qos}", qos)
                 self.streams.append(self.stack.enter_context(contextlib.closing(stream)))
         for stream in self.streams:
-            stream.start()
+            stream.start(**load)
         self.check("messages flow before the first fault", self.await_flow())
 
     def connect(self, number: int, is_persistent: bool = True) -> Device:
@@ -303,6 +303,27 @@ def test_one_way(case: Case) -> None:
     check_suback(case, 1, 0, "beside a one-way link")
     repair(case, [(0, 1)])
     case.check_gap("traffic takes another path")
+    case.check_streams()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("direct", [[(0, 2)], [(2, 0)], [(0, 2), (2, 0)]], ids=["from-origin", "to-origin", "both"])
+@pytest.mark.parametrize("relay", [[(1, 0)], [(0, 1), (1, 0)]], ids=["to-relay", "both"])
+def test_a_relay_breaks_as_the_direct_link_returns(direct: list[Link], relay: list[Link], case: Case) -> None:
+    """Has the origin use its link while the destination still answers through a broken relay. One message fills a new window."""
+    case.set_up(full_mesh(3))
+    for node in case.nodes:
+        node.flags += ("--fsync=always",)  # Otherwise the next sync mostly repeats a lost acknowledgement.
+    case.start([(2, 0)], rate=10, sizes=[70_000])
+    for _ in range(7):
+        case.network.set(one_way=direct)
+        time.sleep(case.chance.uniform(1, 2.5))
+        case.network.set(one_way=direct + relay)
+        time.sleep(case.chance.uniform(0, 1.2))
+        case.network.set(one_way=relay)
+        case.check("traffic goes on over the link", case.await_flow() and case.await_flow())
+        case.network.set()
+        time.sleep(2)
     case.check_streams()
 
 
