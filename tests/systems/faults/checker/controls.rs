@@ -103,6 +103,14 @@ impl Tale {
         }))
     }
 
+    /// Publishes like [`Tale::publishes`], with the retain flag.
+    fn retains(&mut self, counter: u64, qos: u8, at: u64) -> &mut Tale {
+        self.publishes(counter, qos, at);
+        let Some(Event::Published(published)) = self.0.events.last_mut() else { panic!("no message") };
+        published.retain = true;
+        self
+    }
+
     /// The publisher has lost its connection before the last message was acknowledged. It sends the message again on
     /// the third node.
     fn publishes_again(&mut self, at: u64) -> &mut Tale {
@@ -231,22 +239,45 @@ fn another_order_is_caught() {
 
 #[test]
 fn corrections_keep_the_order_of_their_topic_and_repeat_no_qos_2() {
-    let retained = |qos, counters: &[u64]| {
+    let retained = |qos, arrivals: &[(u64, u64)]| {
         let mut tale = tale("a/+");
-        tale.publishes(1, qos, 3).publishes(2, qos, 3);
-        for event in &mut tale.0.events {
-            if let Event::Published(published) = event {
-                published.retain = true;
-            }
-        }
-        for (at, counter) in (4..).zip(counters) {
-            tale.gets(SUBSCRIBER, *counter, qos, at);
+        tale.retains(1, qos, 3).retains(2, qos, 4);
+        for &(counter, at) in arrivals {
+            tale.gets(SUBSCRIBER, counter, qos, at);
         }
         tale
     };
-    retained(0, &[1, 2, 2]).is_kept();
-    retained(0, &[2, 1]).is_caught("messages of a publisher come in order");
-    retained(2, &[1, 2, 2]).is_caught(ONCE);
+    retained(0, &[(1, 5), (2, 6), (2, 7)]).is_kept();
+    retained(0, &[(2, 5), (1, 6)]).is_caught("messages of a publisher come in order");
+    retained(2, &[(1, 5), (2, 6), (2, 7)]).is_caught(ONCE);
+    // The newer message came at once, as no correction can.
+    let mut stale = tale("a/+");
+    stale.retains(1, 0, 2).gets(SUBSCRIBER, 1, 0, 2).retains(2, 0, 3).retains(3, 0, 3);
+    stale.gets(SUBSCRIBER, 3, 0, 3).gets(SUBSCRIBER, 2, 0, 4);
+    stale.is_caught("messages of a publisher come in order");
+}
+
+#[test]
+fn a_correction_comes_early_only_if_the_publish_before_it_was_missed() {
+    let overtaken = |has_first: bool| {
+        let mut tale = tale("a/+");
+        tale.retains(1, 0, 3);
+        if has_first {
+            tale.gets(SUBSCRIBER, 1, 0, 3);
+        }
+        tale.retains(2, 0, 4).publishes(3, 0, 4).gets(SUBSCRIBER, 3, 0, 4);
+        for event in tale.0.events.iter_mut().rev().take(2) {
+            if let Event::Published(Published { topic, .. }) | Event::Delivered(Delivered { topic, .. }) =
+                event
+            {
+                "a/c".clone_into(topic);
+            }
+        }
+        tale.gets(SUBSCRIBER, 2, 0, 4);
+        tale
+    };
+    overtaken(false).is_kept();
+    overtaken(true).is_caught("messages of a publisher come in order");
 }
 
 #[test]

@@ -18,6 +18,7 @@ pub mod agreement;
 mod connections;
 #[cfg(test)]
 mod controls;
+mod corrections;
 mod filter;
 mod knowledge;
 mod order;
@@ -30,6 +31,7 @@ mod verdict;
 use std::collections::HashMap;
 
 use crate::faults::history::{ClientNumber, Delivered, Event, History, MessageId, Published};
+use corrections::RetainedPublishes;
 use sessions::Sessions;
 use trouble::Troubles;
 pub use verdict::Verdict;
@@ -49,6 +51,7 @@ struct Records<'a> {
     history: &'a History,
     troubles: &'a Troubles,
     sessions: Sessions,
+    retained: RetainedPublishes,
     published: HashMap<MessageId, &'a Published>,
     /// The deliveries in the order in which each client got them, without retained messages.
     delivered: HashMap<(ClientNumber, MessageId), Vec<&'a Delivered>>,
@@ -71,17 +74,13 @@ pub fn check(history: &History, promises: &Promises) -> Verdict {
     verdict
 }
 
-/// Returns whether a delivery may be a correction. A node sends one only after it has waited half a second for the publish.
-fn may_be_correction(published: &Published, delivered: &Delivered) -> bool {
-    published.retain && published.sent.first().is_some_and(|sent| delivered.at >= sent.at + 500_000)
-}
-
 impl<'a> Records<'a> {
     fn of(history: &'a History, troubles: &'a Troubles) -> Records<'a> {
         let mut records = Records {
             history,
             troubles,
             sessions: Sessions::of(history, troubles),
+            retained: RetainedPublishes::of(history),
             published: HashMap::new(),
             delivered: HashMap::new(),
         };
@@ -98,11 +97,11 @@ impl<'a> Records<'a> {
                 _ => {}
             }
         }
-        for ((_, id), copies) in &mut records.delivered {
-            let Some(published) = records.published.get(id) else { continue };
+        for copies in records.delivered.values_mut() {
             // A correction may repeat a delivery, but not one with QoS 2.
-            copies
-                .dedup_by(|again, first| again.qos.max(first.qos) < 2 && may_be_correction(published, again));
+            copies.dedup_by(|again, first| {
+                again.qos.max(first.qos) < 2 && records.retained.may_be_correction(again)
+            });
         }
         records
     }

@@ -14,7 +14,7 @@ use std::collections::{HashMap, HashSet};
 use super::filter::parts;
 use super::sessions::{Session, Why};
 use super::verdict::Verdict;
-use super::{Records, may_be_correction, seconds};
+use super::{Records, seconds};
 use crate::faults::history::{
     ClientNumber, Connection, Delivered, Event, MessageId, Moment, Node, Published,
 };
@@ -22,7 +22,7 @@ use crate::faults::history::{
 /// The message arrived after newer ones, through the session's former node.
 pub(super) const MOVED_LATE: &str = "late, for its session moved while nodes were apart";
 
-/// Session, publisher's connection, QoS of the publish and QoS of the delivery. Corrections have an order only in their topic.
+/// Session, publisher's connection, QoS of the publish, QoS of the delivery, and one topic or all of them.
 type Stream<'a> = (usize, Connection, u8, u8, Option<&'a str>);
 
 pub(super) fn check(records: &Records<'_>, verdict: &mut Verdict) {
@@ -53,29 +53,32 @@ pub(super) fn check(records: &Records<'_>, verdict: &mut Verdict) {
         {
             continue;
         }
-        let topic = may_be_correction(published, delivered).then_some(&*published.topic);
-        let stream = (session, sent.connection, published.qos, delivered.qos, topic);
-        match newest.get(&stream) {
-            Some((before, newer)) if newer.id.counter > id.counter => {
-                let tell = || {
-                    format!(
-                        "{} got at {} (dup {}) {}, and at {} before it {}",
-                        records.history.clients[delivered.client],
-                        seconds(delivered.at),
-                        delivered.dup,
-                        records.describe(published),
-                        seconds(before.at),
-                        records.describe(newer)
-                    )
-                };
-                match moved_apart_from(records, held, sent.node, sent.at, delivered.at) {
-                    true => verdict.exemption(MOVED_LATE, tell),
-                    false => verdict.violation("messages of a publisher come in order", tell),
-                }
+        // A correction has an order only in its topic.
+        let all_topics = (!records.retained.may_be_correction(delivered)).then_some(None);
+        let mut overtaken_by = None;
+        for topic in all_topics.into_iter().chain([Some(&*published.topic)]) {
+            let stream = (session, sent.connection, published.qos, delivered.qos, topic);
+            let last = newest.entry(stream).or_insert((delivered, published));
+            match last.1.id.counter > id.counter {
+                true => overtaken_by = Some(*last),
+                false => *last = (delivered, published),
             }
-            _ => {
-                newest.insert(stream, (delivered, published));
-            }
+        }
+        let Some((before, newer)) = overtaken_by else { continue };
+        let tell = || {
+            format!(
+                "{} got at {} (dup {}) {}, and at {} before it {}",
+                records.history.clients[delivered.client],
+                seconds(delivered.at),
+                delivered.dup,
+                records.describe(published),
+                seconds(before.at),
+                records.describe(newer)
+            )
+        };
+        match moved_apart_from(records, held, sent.node, sent.at, delivered.at) {
+            true => verdict.exemption(MOVED_LATE, tell),
+            false => verdict.violation("messages of a publisher come in order", tell),
         }
     }
 }
