@@ -186,7 +186,7 @@ impl Acl {
     }
 
     /// Returns the rules with conditions that apply to a client with these roles and this connection, for [`AclSubject::conditional`].
-    /// `None` stands for a client that is away.
+    /// `None` stands for an offline client.
     pub fn conditional(
         &self,
         subject: AclSubject<'_>,

@@ -40,7 +40,7 @@ pub struct GrantConfig {
     pub(crate) name: String,
     /// The topics of its edges. Their prefix has [`EDGE_NAME_PLACEHOLDER`] in place of a name.
     topics: EdgeTopics,
-    /// How long the hub keeps messages for an edge that is away.
+    /// How long the hub keeps messages for an unreachable edge.
     pub(crate) max_away: Duration,
     pub(crate) max_message_rate: usize,
     pub(crate) max_byte_rate: usize,

@@ -128,7 +128,7 @@ impl Identity {
     }
 
     /// Finds the rules of `acl` whose conditions the client's connection meets, unless that was done before. `origin`
-    /// returns the connection, or `None` if the client is away. `roles` returns the roles of a user.
+    /// returns the connection, or `None` if the client is offline. `roles` returns the roles of a user.
     pub fn resolve_conditional_rules(
         &mut self,
         acl: Option<&Arc<Acl>>,

@@ -19,7 +19,7 @@ pub struct ClientConnectionInfo {
 pub(in crate::access) enum ConnectionCondition {
     /// Those from this network, and with this name in the client's certificate. `None` if that does not matter.
     With { from: Option<IpNet>, certificate: Option<SmolStr> },
-    /// The next connection of a client that is away, because it may be one that the rule applies to.
+    /// The next connection of an offline client, because it may be one that the rule applies to.
     Next,
 }
 

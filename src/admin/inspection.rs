@@ -33,7 +33,7 @@ pub trait Inspection: Send + Sync + 'static {
     fn history(&self, after: u64) -> Vec<Sample>;
     /// Returns the node's first clients whose identifier, user, address or subscription matches a text.
     fn search(&self, text: &str, limit: usize) -> ClientsPage;
-    /// Returns the first identifiers with this beginning whose sessions are on nodes that are away, with these nodes.
+    /// Returns the first identifiers with this beginning whose sessions are on unreachable nodes, with these nodes.
     fn away_clients(&self, prefix: &str, limit: usize) -> Vec<(String, String)>;
     /// Returns whether a live node has claimed a client's session. One that moves is claimed, and for a moment on no node.
     fn is_claimed(&self, id: &str) -> bool;

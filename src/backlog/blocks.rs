@@ -434,7 +434,8 @@ impl BlockStore {
         });
     }
 
-    /// Returns the blocks that are here and to which nothing refers. They count for no budget from now on.
+    /// Returns this node's blocks of message bodies that nothing refers to any more. Their bytes stop counting towards the
+    /// backlogs' size limit.
     pub fn mark_and_list_unused(&self) -> Vec<UnusedBlock> {
         let table = &mut *self.table.lock();
         debug_assert_eq!(

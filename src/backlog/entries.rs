@@ -194,7 +194,8 @@ impl<T: BacklogEntry> Backlog<T> {
         self.loose.range(self.index_of(number)..).take_while(move |entry| entry.number() < end)
     }
 
-    /// Returns the lowest number from this one on that a message may have.
+    /// Returns the sequence number of the backlog's first message from `number` on. For messages that are not loaded, the
+    /// result is only a lower bound.
     #[inline]
     pub fn next_number(&self, number: u64) -> Option<u64> {
         let loose = self.loose.get(self.index_of(number)).map(T::number);

@@ -593,7 +593,7 @@ impl Node {
     /// Leaves the cluster for good, and ends the node. The other nodes drop what they know of this node as soon as they
     /// hear of it. If it is started again, it is a new member that knows no other node. If the node was to be drained
     /// while all others left as well, it stops instead, because one node must keep the data of the cluster. So does a node whose
-    /// earlier sessions may be only on a keeper that is away, and one that reaches none of the other members.
+    /// earlier sessions may be only on an unreachable keeper, and one that reaches none of the other members.
     pub async fn leave(mut self) {
         if self.departure.is_last() {
             self.report_leave_abandoned("all other nodes go as well").await;

@@ -1,6 +1,6 @@
 //! Spreads the sessions that this node has taken over from a lost one, so that it does not keep the load of two.
 //!
-//! They are offered like those of a drain, but only while their clients are away. Any other session is where its client has
+//! They are offered like those of a drain, but only while their clients are offline. Any other session is where its client has
 //! chosen to be, and stays. A start finds them by their claims, which are later than their clients' last connections.
 
 use std::sync::Arc;

@@ -44,7 +44,7 @@ impl RowTemplate {
         self.places.first().map_or(&self.end, |(before, _)| before)
     }
 
-    /// Returns whether a place is this field as a whole.
+    /// Returns whether the template has the placeholder `${field}`. One for a part of the field, such as `${field.x}`, does not count.
     pub fn uses(&self, field: &str) -> bool {
         self.places.iter().any(|(_, path)| matches!(&path[..], [name] if name == field))
     }

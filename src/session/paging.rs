@@ -45,7 +45,7 @@ impl Session {
         self.queue.has_run_to_seal(window, budget.bytes_per_message_run())
     }
 
-    /// Returns whether so many messages have come for a client that is away that they are cheaper to store as a block.
+    /// Returns whether so many messages have come for an offline client that they are cheaper to store as a block.
     pub fn has_burst_to_store_as_block(&self, blocks: &BlockStore) -> bool {
         let new = self.queue.loose().iter().rev().take_while(|queued| queued.saved == 0);
         self.negotiated.is_none()

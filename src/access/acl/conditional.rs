@@ -41,7 +41,7 @@ impl ConditionalRules {
             .filter(|name| super::is_role_name(name))
     }
 
-    /// Calls `add` with the roots of each set that a rule belongs to. For a client that is away, all messages are kept
+    /// Calls `add` with the roots of each set that a rule belongs to. For an offline client, all messages are kept
     /// that it may read over some connection, and they are checked again when it connects. So a rule that allows
     /// something to some connections is in two sets.
     pub fn add(&mut self, rule: &AclRule<'_>, mut add: impl FnMut(&mut AclIndexRoots)) {
@@ -76,7 +76,7 @@ impl ConditionalRules {
         }
     }
 
-    /// Returns the rules that apply to a client with this connection. `None` stands for a client that is away.
+    /// Returns the rules that apply to a client with this connection. `None` stands for an offline client.
     pub fn find(
         &self,
         subject: AclSubject<'_>,

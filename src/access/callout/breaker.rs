@@ -4,10 +4,10 @@ use std::time::{Duration, Instant};
 
 use crate::http_client::ServiceUrl;
 
-/// Number of failures in a row after which the service counts as away.
+/// Number of failures in a row after which the service counts as unavailable.
 const BREAKER_OPEN_AFTER_FAILURES: u32 = 5;
 
-/// How long no client asks a service that is away. After that, one client finds out whether it is back.
+/// How long no client asks an unavailable service. After that, one client finds out whether it is back.
 const BREAKER_OPEN_DURATION: Duration = Duration::from_secs(5);
 
 /// Notes whether the service answers.

@@ -36,7 +36,7 @@ pub(super) struct CalloutService {
     first_status: Once,
 }
 
-/// The service is away.
+/// The service does not answer.
 #[derive(Debug)]
 pub(super) struct ServiceUnavailable;
 
@@ -60,7 +60,7 @@ impl CalloutService {
         self.queue.enter(peer, waiting_max)
     }
 
-    /// Returns whether a client may ask the service now, because it is not away.
+    /// Returns whether a client may ask the service now, because it does not count as unavailable.
     pub fn may_ask(&self, now: Instant) -> bool {
         self.breaker.lock().may_ask(now)
     }
@@ -92,7 +92,7 @@ impl CalloutService {
             Err(error @ (HttpError::Connection(_) | HttpError::Broken(_) | HttpError::Timeout)) => {
                 Some(error.to_string())
             }
-            // A service that answers is not away, whatever it answers to the question of a single client.
+            // A service that answers is available, whatever it answers to the question of a single client.
             _ => None,
         };
         let result = failure.as_deref().map_or(Ok(()), Err);

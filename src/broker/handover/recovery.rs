@@ -70,7 +70,8 @@ impl SessionInstaller {
             let mut image = replica
                 .image(id, &*self.context, &live, InstantWallConverter::read())
                 .ok_or(MalformedSession)?;
-            // The lost node has given its own publishes to the session directly.
+            // The lost node has given its own publishes to the session directly. Listing that node here keeps the session from
+            // fetching them again.
             image.ancestry.notes.had_below = BTreeMap::from([(origin_id_of(&replica.head.of), 0)]);
             let starts: Vec<u64> = replica.starts().map(|start| origin_id_of(&start)).collect();
             (image, replica.positions(), starts, replica.head.of.clone())

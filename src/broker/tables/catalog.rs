@@ -39,7 +39,7 @@ pub(super) struct ClusterTableRow<'a> {
 /// decision that must also beat later changes, such as the removal of an operator, has a key of its own.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ConflictRule {
-    /// The later write, even if it is an import.
+    /// The later write to a key wins, even if it imports a backup's value.
     AnyLaterWrite,
     /// The later change by an operator. An import never replaces one.
     LaterChange,

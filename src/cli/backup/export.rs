@@ -128,7 +128,7 @@ impl ExportBackupArgs {
         }
         // A node may have joined meanwhile.
         let after = cluster(&self.target)?;
-        // After its own restart, a node has members that are away only among those that do not answer.
+        // After its own restart, a node has unreachable members only among those that do not answer.
         let stats: StatsView =
             parse_api_response(&self.target.ask("/api/v1/stats", &[("scope", "cluster")])?)?;
         let coverage = coverage(sources, [before, &after], stats.missing.into_iter().map(|it| it.node));
@@ -140,7 +140,7 @@ impl ExportBackupArgs {
         Ok((entries, note))
     }
 
-    /// Returns the nodes in the scope that are not away. The first is the node that is asked.
+    /// Returns the nodes in the scope that are reachable. The first is the node that is asked.
     fn sources(&self, view: &ClusterView) -> Vec<BackupSourceNode> {
         let present =
             view.members.iter().filter(|it| matches!(it.state, MemberState::Alive | MemberState::Suspect));

@@ -39,7 +39,7 @@ impl RoutesArgs {
         print(&routes(page.routes, away.routes).within(terminal_width()).to_string())
     }
 
-    /// Requests the routes of live nodes, or of those that are away.
+    /// Requests the routes of live nodes, or of unreachable ones.
     fn all(&self, away: bool) -> Result<RoutesPage, CommandFailure> {
         let parameters = [
             ("filter", self.filter.as_deref()),
@@ -163,7 +163,7 @@ pub(in crate::cli) fn print_unresponsive_nodes(missing: &[Missing]) {
     }
 }
 
-/// Returns a table of the routes of live nodes, and of nodes that are away. The latter get the publishes when they
+/// Returns a table of the routes of live nodes, and of unreachable nodes. The latter get the publishes when they
 /// return.
 fn routes(live: Vec<RouteView>, away: Vec<RouteView>) -> TextTable {
     let mut nodes: BTreeMap<String, Vec<String>> = BTreeMap::new();

@@ -79,7 +79,7 @@ impl NoiseInitiator {
         Ok((NoiseInitiator(state), message))
     }
 
-    /// Handles the reply.
+    /// Completes the Noise handshake with the peer's reply, and returns the encrypted channel.
     pub fn finish(
         mut self,
         reply: &[u8; NOISE_HANDSHAKE_MESSAGE_LEN],

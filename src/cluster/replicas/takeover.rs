@@ -133,8 +133,8 @@ impl Replicas {
         let host = &self.context.host;
         wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
         let is_own = self.own.lock().incarnations.contains(&of);
-        // If the replica was of this running process, rows for sinks are kept. Their publishers are still here, and
-        // their next rows must not overtake those that the keeper has.
+        // Removes the waiting messages that the keeper has taken over. If this node has not restarted since, it keeps the rows
+        // for sinks: their publishers are still here, and their next rows must not overtake those that the keeper has.
         self.shared.with_backlogs(|it| {
             it.remove_position_ranges(&shares, |key| is_own && SinkBacklogKeys::is_row_backlog(key))
         });

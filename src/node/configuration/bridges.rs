@@ -29,7 +29,7 @@ pub(in crate::node) struct BridgePlacement {
 
 struct BridgePlacementState {
     bridges: ClusterConfigBridges,
-    /// For each bridge whose node is away, since when that is so.
+    /// For each bridge whose node is unreachable, since when that is so.
     orphaned: BTreeMap<String, Instant>,
     minority_since: Option<Instant>,
 }
