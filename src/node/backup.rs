@@ -183,10 +183,10 @@ fn restore_counting(
     let messages = RestoredMessages::read(page.messages.iter().map(|message| &message.0[..]))?;
     for SessionBackup { client, session } in &page.sessions {
         if client.is_empty() {
-            broker.imports.restore_backup_part(&session.0, &messages)?;
+            broker.imports.import_session_part(&session.0, &messages)?;
             continue;
         }
-        match broker.imports.restore_backup(client, &session.0, &messages) {
+        match broker.imports.import_session(client, &session.0, &messages) {
             Ok(()) => restored.sessions += 1,
             Err(RestoreSkipReason::Exists) => restored.sessions_kept += 1,
             Err(error) => return Err(error.into()),

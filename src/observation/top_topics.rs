@@ -14,7 +14,7 @@ pub const TOP_TOPICS_TRACKED_MAX: usize = 1000;
 /// How long a count is kept after its time, until it is fetched.
 const FINISHED_TOPIC_COUNT_TTL: Duration = Duration::from_secs(10);
 /// The number of bytes by which longer topics are counted.
-const COUNTED_TOPIC_BYTES_MAX: usize = 256;
+const TOP_TOPIC_NAME_BYTES_MAX: usize = 256;
 
 /// The running counts.
 #[derive(Debug, Default)]
@@ -85,7 +85,7 @@ impl TopTopics {
 
     /// Counts a publish with a payload of `payload` bytes.
     pub fn add(&self, topic: &str, payload: usize) {
-        let end = topic.floor_char_boundary(COUNTED_TOPIC_BYTES_MAX);
+        let end = topic.floor_char_boundary(TOP_TOPIC_NAME_BYTES_MAX);
         let bytes = (topic.len() + payload) as u64;
         for count in self.counts.lock().iter_mut() {
             count.messages.add(&topic[..end], 1);

@@ -223,7 +223,7 @@ impl BackupImporter {
     ///
     /// # Errors
     /// The session is not created.
-    pub fn restore_backup(
+    pub fn import_session(
         &self,
         id: &str,
         session: &[u8],
@@ -260,7 +260,7 @@ impl BackupImporter {
     ///
     /// # Errors
     /// The part cannot be read, or its session has moved or ended.
-    pub fn restore_backup_part(
+    pub fn import_session_part(
         &self,
         part: &[u8],
         messages: &RestoredMessages,

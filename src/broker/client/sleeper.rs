@@ -180,7 +180,7 @@ impl TryFrom<Box<ClientState>> for PackedOfflineSession {
 
     fn try_from(mut state: Box<ClientState>) -> Result<PackedOfflineSession, Box<ClientState>> {
         let woken = state.woken.take();
-        if !state.may_pack_session() {
+        if !state.may_session_sleep() {
             woken.inspect(|woken| woken.sleepers.note_unpacked(&woken.client, woken.counts));
             return Err(state);
         }
@@ -211,7 +211,7 @@ impl TryFrom<Box<ClientState>> for PackedOfflineSession {
 }
 
 impl ClientState {
-    fn may_pack_session(&self) -> bool {
+    fn may_session_sleep(&self) -> bool {
         let ClientState {
             session,
             record,

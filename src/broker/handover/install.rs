@@ -180,7 +180,7 @@ impl SessionInstaller {
         match &former {
             Some(former) => self.merge_former_session(client, former, has_notes, now),
             None if is_restored => self.routing.restore_exclusive(client, head.exclusive, claim, now),
-            None => self.routing.adopt_exclusive(client, now),
+            None => self.routing.take_over_exclusive_subscriptions(client, now),
         }
         client.awaits_former.store(false, Ordering::Release);
         // Avoid the lock if possible: it would unpack a restored session, which has been packed to save memory by now.

@@ -96,7 +96,7 @@ impl SessionInstaller {
             false => self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch),
         };
         if merged.is_ok() {
-            self.routing.adopt_exclusive(client, now);
+            self.routing.take_over_exclusive_subscriptions(client, now);
         }
         batch.touch(client);
         batch.finish(&self.context.metrics);
@@ -129,7 +129,7 @@ impl SessionInstaller {
         if state.record.was_shipped && !has_notes || state.record.identity != identity {
             state.record.will = None;
             drop(state);
-            self.routing.adopt_exclusive(client, now);
+            self.routing.take_over_exclusive_subscriptions(client, now);
             self.endings.end_session(former, former.lock(), &mut batch);
         } else {
             let ClientState { record, session, .. } = &mut *state;
@@ -145,7 +145,7 @@ impl SessionInstaller {
             let routed_by =
                 self.merge_subscriptions(client, (former.claim().0, began), &ancestry, subscriptions, now);
             merge_replay_positions(client, readings);
-            self.routing.adopt_exclusive(client, now);
+            self.routing.take_over_exclusive_subscriptions(client, now);
             let mut state = former.lock();
             let mut image = state.export(former, &mut SessionCatchUpRange::default(), &[], now);
             demote_if_unconfirmed(&state.record, &mut image.ancestry);

@@ -112,7 +112,7 @@ impl Routing {
     }
 
     /// Takes over the exclusive subscriptions of a client whose session has arrived from another node.
-    pub(crate) fn adopt_exclusive(&self, client: &Arc<Client>, now: Instant) {
+    pub(crate) fn take_over_exclusive_subscriptions(&self, client: &Arc<Client>, now: Instant) {
         let Some(cluster) = self.context.cluster().filter(|_| self.exclusive.on) else { return };
         for filter in non_shared_filters(client) {
             if cluster.sets.take_over_exclusive_claim(&filter, client.id(), now) {

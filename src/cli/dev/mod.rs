@@ -224,7 +224,7 @@ impl DevArgs {
         let mut text = String::from("\nThe cluster is up:\n");
         for index in 0..self.nodes {
             let (mqtt, http) = (ports.mqtt(index), ports.http(index));
-            text += &format!("  {}  mqtt {mqtt}  console http://{http}/\n", name(index));
+            text += &format!("  {}  mqtt {mqtt}  console http://{http}/\n", full_node_name(index));
         }
         for (edge, number) in (1..=self.edges).zip(self.nodes + 1..) {
             let mqtt = ports.mqtt(number - 1);
@@ -397,7 +397,7 @@ fn command() -> String {
     std::env::args().next().unwrap_or_else(|| "rumormq".to_owned())
 }
 
-fn name(index: u16) -> String {
+fn full_node_name(index: u16) -> String {
     format!("node{}@127.0.0.1", index + 1)
 }
 

@@ -168,7 +168,7 @@ impl Cluster {
                 .note_hello(hello, clock::cluster_ms().saturating_add_signed(clock::wall_offset_us() / 1000));
         }
         drop(node);
-        self.transport.speak();
+        self.transport.announce_this_node();
         self.transport.refresh_present_members(now);
         self.context.changes.note();
 

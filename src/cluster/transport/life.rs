@@ -88,7 +88,7 @@ impl ClusterTransport {
         keys.for_each(|(key, value)| self.announce(&key, value));
         self.refresh_membership_keys();
         if self.life.speaks.load(Ordering::Acquire) {
-            self.speak();
+            self.announce_this_node();
         } else if self.is_ready() {
             self.announce_when_contacted();
         }
@@ -192,7 +192,7 @@ impl ClusterTransport {
 
     /// Announces the node to others. Call this only when no other node is known to have its name. Otherwise the other
     /// nodes would take it for a later incarnation of that node.
-    pub(crate) fn speak(&self) {
+    pub(crate) fn announce_this_node(&self) {
         self.life.speaks.store(true, Ordering::Release);
         if let Some(membership) = &*self.membership.read() {
             membership.speak();
@@ -256,7 +256,7 @@ impl ClusterTransport {
             None => {
                 match self.dialer.is_alone() && !self.context.has_links() {
                     true => self.announce_when_contacted(),
-                    false => self.speak(),
+                    false => self.announce_this_node(),
                 }
                 self.warn_if_no_seed_found();
                 Ok(())
