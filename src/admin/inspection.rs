@@ -82,7 +82,7 @@ pub trait Inspection: Send + Sync + 'static {
     /// Returns whether a text is the name of an operator, a user, an edge or an invitation, and so is no secret.
     fn is_known_name(&self, text: &str) -> bool;
 
-    /// Returns whether the node has the decisions of a peer, or has waited `join_grace` for one.
+    /// Returns whether the node is ready, and has fetched the operators of another member since its start, if it has one.
     fn has_joined(&self) -> bool;
     /// Returns a page of the users that were added or have rights.
     fn users(&self, part: &PageRange) -> UserDetailsPage;

@@ -3,13 +3,15 @@
 use rumormq::admin::view::{BackupList, BackupPage, InvitationState};
 use rumormq::admin::{Ban, BanTarget, NodeView, PageRange};
 use rumormq::broker::UserEdit;
+use rumormq::config::Config;
 use serde_json::{from_value, json};
 use support::random::Random;
 
 use crate::decisions::{configuration, revise};
 use crate::isolation::isolated;
+use crate::networks::named;
 use crate::script::{SOON, Script};
-use crate::world::HostId;
+use crate::world::{HostId, Millis};
 
 const HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQxMjM$FHbg11hZxV5vd6C5JDpfFg";
 const NODES: [HostId; 3] = [1, 2, 3];
@@ -200,7 +202,52 @@ fn no_withdrawn_right_returns() {
     });
 }
 
-fn configure(config: &mut rumormq::config::Config) {
+/// Cuts a returning node off at each moment of its start.
+#[test]
+#[ignore = "slow"]
+fn a_link_that_breaks_does_not_count_as_catching_up() {
+    isolated(|seed| {
+        let script = &mut Script::configured_on(seed, 3, named("radio"), 12 * SOON, configure);
+        let join_grace = Config::default().join_grace.as_millis() as Millis;
+        let mut has_missed = Vec::new();
+        for cut_after in (0..30).map(|step| 10 * step * step) {
+            let name = format!("right{cut_after}x");
+            let mut right = Right { kind: Operator, name, is_withdrawn: false };
+            right.set(script, 1, true);
+            script.awaits("node 3 has the operator", 4 * SOON, |it| right.is_in_force(it, 3));
+            script.nodes.world.run(SOON);
+            script.nodes.world.kill(3);
+            right.set(script, 1, false);
+            script.awaits("node 2 has the removal", 4 * SOON, |it| !right.is_in_force(it, 2));
+
+            let started = script.nodes.world.now();
+            script.nodes.start(3);
+            script.nodes.world.run(cut_after);
+            script.separate(&[3], &[1, 2], true);
+            script.awaits("it is ready", 8 * SOON, |it| it.nodes.is_ready(3));
+            let waited = script.nodes.world.now() - started;
+            script.nodes.world.run(SOON);
+            let is_stale = right.is_in_force(script, 3);
+            let obeys_operators =
+                script.nodes.ask(3, |view| view.inspection().unwrap().has_joined()).unwrap();
+            assert!(
+                !is_stale || !obeys_operators,
+                "cut after {cut_after} ms: a removed operator may make changes"
+            );
+            assert!(!is_stale || waited >= join_grace, "cut after {cut_after} ms: ready after {waited} ms");
+            has_missed.push(is_stale);
+
+            script.separate(&[3], &[1, 2], false);
+            script.await_converged(24 * SOON);
+            script.awaits("it obeys operators", SOON, |it| {
+                it.nodes.ask(3, |view| view.inspection().unwrap().has_joined()).unwrap()
+            });
+        }
+        assert!(has_missed.contains(&true) && has_missed.contains(&false), "{has_missed:?}");
+    });
+}
+
+fn configure(config: &mut Config) {
     const COOKIE: &str = "the cookie of a simulated cluster";
     // A node invites only if it can read its cookie as text.
     let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("simulated-cookie");

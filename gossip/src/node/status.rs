@@ -152,10 +152,7 @@ impl Node {
     pub fn converged(&self) -> bool {
         // If no linked peer has a state of an incarnation that may be dead, that state may never arrive.
         let expected = |member: &super::MemberRecord, set| match member.state {
-            None => {
-                let wan_links = self.wan_links.values().map(|wan_link| wan_link.has.get(set, member.slot));
-                self.links.values().map(|link| link.has(set, member.slot)).chain(wan_links).max().unwrap_or(0)
-            }
+            None => self.seq_of_linked_peers(set, member),
             Some(_) => member.known_seq(set),
         };
         let up_to_date = |incarnation_id: &IncarnationId, member: &super::MemberRecord| {
@@ -171,6 +168,24 @@ impl Node {
                 .members
                 .iter()
                 .all(|(incarnation_id, member)| !counts(member) || up_to_date(incarnation_id, member))
+    }
+
+    /// Returns whether this node has a linked peer, and has applied everything in a set that its linked peers are known to
+    /// have. Unlike [`Node::converged`], this does not become true because members count as dead.
+    pub fn has_caught_up(&self, set: SetId) -> bool {
+        let is_linked = !self.links.is_empty() || self.wan_links.values().any(|wan_link| wan_link.is_greeted);
+        is_linked
+            && self.members.iter().filter(|(_, member)| member.state != Some(MemberState::Left)).all(
+                |(id, member)| {
+                    self.applied(set, id).map_or(0, |head| head.seq) >= self.seq_of_linked_peers(set, member)
+                },
+            )
+    }
+
+    /// Returns the highest sequence number up to which a linked peer has applied a member's lane.
+    fn seq_of_linked_peers(&self, set: SetId, member: &super::MemberRecord) -> u64 {
+        let wan_links = self.wan_links.values().map(|wan_link| wan_link.has.get(set, member.slot));
+        self.links.values().map(|link| link.has(set, member.slot)).chain(wan_links).max().unwrap_or(0)
     }
 
     /// Returns the elements of all lanes of a set, by incarnation. `also_hidden` includes those of members that are not

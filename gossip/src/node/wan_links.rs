@@ -41,7 +41,7 @@ pub(super) struct WanLinkSync {
     pub has: PeerAppliedSequences,
     /// Whether this end has sent its first digest, and whether that of the other end has arrived.
     has_greeted: bool,
-    is_greeted: bool,
+    pub(super) is_greeted: bool,
     asked: BTreeMap<LaneId, (Frontier, u64)>,
     /// The lanes to push, and those whose further pieces the other end requests.
     due: BTreeSet<LaneId>,

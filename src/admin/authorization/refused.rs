@@ -100,7 +100,7 @@ impl AdminRefusal {
             AdminRefusal::Lacks(_) => (StatusCode::FORBIDDEN, "this needs the role admin"),
             AdminRefusal::Starting => (
                 StatusCode::SERVICE_UNAVAILABLE,
-                "the node has not reached another member since its start, and cannot know which operators were removed meanwhile: try again, or use the node's own token",
+                "the node has not caught up with another member since its start, and cannot know which operators were removed meanwhile: try again, or use the node's own token",
             ),
         };
         (status, reason.to_owned())

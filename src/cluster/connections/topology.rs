@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::dialing::DialTimers;
-use crate::cluster::sets::SentMemberIntroductions;
+use crate::cluster::sets::{ACCESS_CONTROL_SET, SentMemberIntroductions};
 use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
@@ -26,7 +26,8 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
         changes.mark_unchanged();
         let now = clock::now();
         let next_publication = paths.review(now);
-        transport.serve_if_synced(&sets.node(), now);
+        transport.serve_if_synced(&sets.node(), ACCESS_CONTROL_SET, now);
+        let is_synced = sets.has_learnt_withdrawals() && transport.was_synced();
         transport.refresh_present_members(now);
         let has_former_release = context.peers.links().any(|link| !link.is_quiet());
         if has_former_release {
@@ -37,7 +38,7 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
             next_publication,
             next_dial,
             (!transport.is_ready()).then(|| wakeups::next_aligned_tick(now, BUSY_JOB_TICK_EVERY / 4)),
-            (!transport.was_synced() && context.has_links()).then(|| next_busy_tick(now)),
+            (!is_synced && context.has_links()).then(|| next_busy_tick(now)),
             context.peers.links().any(|link| link.is_silent()).then(|| next_busy_tick(now)),
             // In a large cluster, links come and go with the traffic.
             (has_former_release || !sets.node().is_full_mesh()).then(|| next_waiting_tick(now)),

@@ -80,6 +80,8 @@ pub struct ReplicatedSets {
     changed: AsyncCondvar,
     /// Whether routes are known to be missing.
     lacks_routes: AtomicBool,
+    /// Whether [`ReplicatedSets::has_learnt_withdrawals`] has been true. It then stays true.
+    has_learnt_withdrawals: AtomicBool,
     /// Notified when this node has begun a new incarnation, so that the membership protocol restarts with it.
     restarted: Notify,
     /// The ended origins whose messages other nodes may still deliver. No other lock is taken while this one is held.
@@ -102,6 +104,7 @@ impl ReplicatedSets {
             due_earlier: Notify::new(),
             changed: AsyncCondvar::default(),
             lacks_routes: AtomicBool::new(false),
+            has_learnt_withdrawals: AtomicBool::new(false),
             restarted: Notify::new(),
             ended: Mutex::new(EndedOrigins::new(clock::now())),
             unknown: Mutex::default(),

@@ -3,12 +3,15 @@
 //! node's own earlier incarnations while their sessions may be in a replica.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName, SetId};
 
 use super::ReplicatedSets;
-use super::interest::{ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, decode_route_key};
+use super::interest::{
+    ACCESS_CONTROL_SET, ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, decode_route_key,
+};
 use crate::cluster::wakeups::{earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::{KNOWS_ALL_MEMBERS_KEY, node_name_hash};
 use crate::machine::clock;
@@ -35,7 +38,7 @@ impl ReplicatedSets {
         self.incarnations_with_routes(name, now).next().is_some()
     }
 
-    /// Like [`ReplicatedSets::await_routes_of_node`], but only an incarnation that has restored its sessions counts. Until then, the
+    /// Like [`ReplicatedSets::knows_routes_of`], but only an incarnation that has restored its sessions counts. Until then, the
     /// sessions may be only in a replica, without routes.
     fn knows_all_routes_of(&self, name: &NodeName, now: Instant) -> bool {
         self.incarnations_with_routes(name, now).any(|start| {
@@ -62,16 +65,29 @@ impl ReplicatedSets {
         members.into_iter().map(|member| member.replica.name).collect_set()
     }
 
-    /// Returns the members' routes and claims whose first transfer is under way, each with a number that falls as
+    /// Returns the members' routes, claims and rights whose first transfer is under way, each with a number that falls as
     /// pieces arrive. A node that remembers its cluster leaves out other sites: it keeps their messages instead of
     /// waiting.
     pub(crate) fn initial_sync_progress(&self) -> Vec<((SetId, IncarnationId), u64)> {
         let node = self.node();
         let awaited = node.replicas().filter(|it| self.context.config.known.is_empty() || !node.is_far(it));
-        let lanes = awaited
-            .flat_map(|it| [ROUTES_SET, SITE_LOCAL_ROUTES_SET, SESSION_CLAIMS_SET].map(|set| (set, it)));
+        let lanes = awaited.flat_map(|it| {
+            [ROUTES_SET, SITE_LOCAL_ROUTES_SET, SESSION_CLAIMS_SET, ACCESS_CONTROL_SET].map(|set| (set, it))
+        });
         let first = lanes.filter(|(set, it)| node.applied(*set, it).is_some_and(|head| head.seq == 0));
         first.filter_map(|(set, it)| Some(((set, it.clone()), u64::MAX - node.staged(set, it)?))).collect()
+    }
+
+    /// Returns whether this node has fetched the users, operators and configuration of a peer since its start, or has had no
+    /// other member to fetch them from. Until then, its stored rights may have been withdrawn.
+    pub(crate) fn has_learnt_withdrawals(&self) -> bool {
+        let is_alone = || {
+            self.transport.is_ready() && self.other_members().is_empty() && self.missing_members().is_empty()
+        };
+        let has_caught_up = || self.node().has_caught_up(ACCESS_CONTROL_SET);
+        let has_learnt = self.has_learnt_withdrawals.load(Ordering::Relaxed) || has_caught_up() || is_alone();
+        self.has_learnt_withdrawals.fetch_or(has_learnt, Ordering::Relaxed);
+        has_learnt
     }
 
     /// Returns whether a node's routes are not known, so that all publishes are kept for it.

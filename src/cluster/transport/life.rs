@@ -133,12 +133,12 @@ impl ClusterTransport {
         self.life.was_synced.load(Ordering::Relaxed)
     }
 
-    /// Lets clients in as soon as the node has the state of its peers.
-    pub(crate) fn serve_if_synced(&self, node: &Node, now: Instant) {
+    /// Lets clients in as soon as the node has the state of its peers. `rights` is the set of users and access rules.
+    pub(crate) fn serve_if_synced(&self, node: &Node, rights: SetId, now: Instant) {
         if self.was_synced() {
             return;
         }
-        let has_synced = self.has_synced(node, now);
+        let has_synced = self.has_synced(node, rights, now);
         // Only a new node lacks the cluster's users until it has synced. A former member has them on disk.
         self.context.host.set_awaits_access_data(
             !has_synced && self.context.config.known.is_empty() && !self.context.config.was_last,
@@ -153,7 +153,7 @@ impl ClusterTransport {
     /// Returns whether the node is ready for clients. A node without seeds, or whose only seed is itself, is a cluster
     /// of one and ready at once. Other nodes first take over the state of a peer, and meet the members that it knows:
     /// their clients' subscriptions would not wait for members that they do not know to be alive.
-    fn has_synced(&self, node: &Node, now: Instant) -> bool {
+    fn has_synced(&self, node: &Node, rights: SetId, now: Instant) -> bool {
         let Some(first) = self.context.connections().map(|link| link.started).min() else {
             // A node that is alone in its site does not wait long for a WAN link.
             let known = &self.context.config.known;
@@ -184,7 +184,10 @@ impl ClusterTransport {
                 is_met && member.state.is_some_and(MemberState::is_live)
             })
         };
+        // On a slow link, peers can count as dead before their state has arrived. The node has then converged, but would
+        // honour rights that were withdrawn while it was down.
         node.converged()
+            && node.has_caught_up(rights)
             && (met_all() && has_met_sites()
                 || now.saturating_duration_since(first)
                     > STARTUP_MEMBER_LINKS_TIMEOUT + 4 * self.context.round_trip())
@@ -232,7 +235,7 @@ impl ClusterTransport {
         }
     }
 
-    /// Waits until the node can serve clients: it has the state of its peers, or no routes and claims have come
+    /// Waits until the node can serve clients: it has the state of its peers, or no routes, claims and rights have come
     /// for `join_grace`.
     ///
     /// # Errors

@@ -276,12 +276,7 @@ impl Inspection for ConsoleInspector {
 
     fn has_joined(&self) -> bool {
         let cluster = &self.node.cluster;
-        let has_heard_any = || {
-            let status = cluster.sets.status(clock::now());
-            status.members.iter().any(|member| member.replica.name != status.me.name)
-        };
-        cluster.transport.is_ready()
-            && (cluster.sets.awaited_members_not_in_sets().is_empty() || has_heard_any())
+        cluster.transport.is_ready() && cluster.sets.has_learnt_withdrawals()
     }
 
     fn users(&self, part: &PageRange) -> UserDetailsPage {

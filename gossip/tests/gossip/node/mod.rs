@@ -33,6 +33,22 @@ fn a_change_is_sent_to_linked_peers_at_once_and_settles() {
 }
 
 #[test]
+fn the_death_of_a_peer_is_no_catching_up() {
+    let mut script = Script::new(&["a", "b"]);
+    script.insert("b", "x");
+    assert!(!script.nodes["a"].has_caught_up(ROUTES), "it has no link");
+    let (now, b) = (script.now, script.me("b"));
+    let hello = script.nodes["b"].hello(now);
+    assert!(script.node("a").handle_link_up(b.clone(), hello, now));
+    let stopped = Observation { replica: b, alive: false, status: Status::Stopped, heads: Vec::new() };
+    script.node("a").handle_observation(stopped, now);
+    assert!(script.nodes["a"].converged() && !script.nodes["a"].has_caught_up(ROUTES));
+    script.link("a", "b");
+    script.pass(Duration::from_secs(1), &[]);
+    assert!(script.nodes["a"].has_caught_up(ROUTES));
+}
+
+#[test]
 fn no_member_is_dead_because_its_first_link_is_replaced_or_lost() {
     let mut script = Script::new(&["a", "b"]);
     script.link("a", "b");
