@@ -179,7 +179,9 @@ pub use lane::{Change, Lane, LaneLimits, Outcome};
 pub use link_graph::LinkGraph;
 pub use membership::{MemberState, Observation, Status};
 pub use message::{Ack, Ask, Beat, Digest, Hello, LinkReport, Message, MessageError, Pull, ReportHash};
-pub use node::{FarMessage, LaneStatus, LineSets, LinkState, MemberStatus, Node, SetKind, SetSpec, Written};
+pub use node::{
+    FarMessage, LaneLag, LaneStatus, LineSets, LinkState, MemberStatus, Node, SetKind, SetSpec, Written,
+};
 pub use registers::{Orphans, Winner};
 pub use set::{Diverged, Gap, ReplicatedSet};
 pub use stamp::Stamp;

@@ -36,6 +36,11 @@ impl PendingAcks {
         }
     }
 
+    /// Returns the highest sequence number that is acknowledged in a set, or 0.
+    pub fn highest(&self, set: SetId) -> u64 {
+        self.0.iter().rfind(|ack| ack.set == set).map_or(0, |ack| ack.seq)
+    }
+
     /// Removes and returns the acknowledgements that count now that a lane of the member has come to `seq`.
     pub fn take_complete(&mut self, set: SetId, seq: u64) -> Vec<(SetId, u64)> {
         let mut complete = Vec::new();

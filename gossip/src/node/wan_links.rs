@@ -43,9 +43,10 @@ pub(super) struct WanLinkSync {
     has_greeted: bool,
     pub(super) is_greeted: bool,
     asked: BTreeMap<LaneId, (Frontier, u64)>,
-    /// The lanes to push, and those whose further pieces the other end requests.
+    /// The lanes to push.
     due: BTreeSet<LaneId>,
-    suspended: BTreeSet<LaneId>,
+    /// The lanes whose further pieces the other end requests, each with the time of its last piece.
+    suspended: BTreeMap<LaneId, Instant>,
     unpushed: BTreeSet<IncarnationId>,
     unannounced: BTreeSet<LaneId>,
     announce_at: Option<Instant>,
@@ -61,8 +62,18 @@ impl LineSets {
 }
 
 impl WanLinkSync {
+    /// Returns the lanes whose changes wait for room on the WAN link, or cross it in pieces. If the other end stops
+    /// requesting pieces, it has got the lane on another way.
+    pub fn waiting_lanes(&self, now: Instant) -> impl Iterator<Item = &LaneId> {
+        let in_pieces = self.suspended.iter().filter(move |(_, sent)| now < **sent + WAN_LINK_PULL_TIMEOUT);
+        self.due
+            .iter()
+            .filter(|lane| self.is_greeted && !self.suspended.contains_key(lane))
+            .chain(in_pieces.map(|(lane, _)| lane))
+    }
+
     fn offer(&mut self, lane: LaneId, now: Instant) {
-        if self.unpushed.contains(&lane.1) || self.suspended.contains(&lane) {
+        if self.unpushed.contains(&lane.1) || self.suspended.contains_key(&lane) {
             self.unannounced.insert(lane);
             self.announce_at.get_or_insert(now + WAN_LANE_ANNOUNCE_DELAY);
         } else {
@@ -87,7 +98,7 @@ impl Node {
             is_greeted: false,
             asked: BTreeMap::new(),
             due: BTreeSet::new(),
-            suspended: BTreeSet::new(),
+            suspended: BTreeMap::new(),
             unpushed: BTreeSet::new(),
             unannounced: BTreeSet::new(),
             announce_at: None,
@@ -194,7 +205,7 @@ impl Node {
             return None;
         }
         let sets = if is_urgent { &self.wan_link_sets.urgent } else { &self.wan_link_sets.bulk };
-        let delta = sets.clone().into_iter().find_map(|set| self.next_wan_link_delta(peer, set));
+        let delta = sets.clone().into_iter().find_map(|set| self.next_wan_link_delta(peer, set, now));
         // The news that an incarnation has left follows the routes of the nodes that have its sessions now.
         delta
             .map(Message::Delta)
@@ -283,7 +294,7 @@ impl Node {
     }
 
     /// Returns the next answer or push of a set.
-    fn next_wan_link_delta(&mut self, peer: &IncarnationId, set: SetId) -> Option<Delta> {
+    fn next_wan_link_delta(&mut self, peer: &IncarnationId, set: SetId, now: Instant) -> Option<Delta> {
         loop {
             let wan_link = self.wan_links.get_mut(peer)?;
             let asked = wan_link.asked.keys().find(|lane| lane.0 == set);
@@ -303,7 +314,7 @@ impl Node {
                 wan_link.unannounced.remove(&lane);
                 wan_link.due.extend((copy.head().seq > interval.to.version).then(|| lane.clone()));
             } else {
-                wan_link.suspended.insert(lane.clone());
+                wan_link.suspended.insert(lane.clone(), now);
             }
             self.counters.delta_sent += 1;
             return Some(Delta { set, replica: lane.1, interval });
