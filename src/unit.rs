@@ -173,6 +173,16 @@ impl Visitor<'_> for Unit {
     }
 }
 
+/// Returns a number of seconds for people, rounded down to a suitable unit.
+pub(crate) fn format_span(seconds: f64) -> String {
+    match seconds as u64 {
+        seconds @ 0..120 => format!("{seconds} s"),
+        seconds @ 120..7200 => format!("{} min", seconds / 60),
+        seconds @ 7200..172_800 => format!("{} h", seconds / 3600),
+        seconds => format!("{} days", seconds / 86_400),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::Unit::{Bytes, Count, Millis};

@@ -11,6 +11,7 @@ mod bans;
 mod clients;
 mod configuration;
 mod confirmed;
+mod convergence;
 mod diagnosis;
 mod edges;
 mod events;
@@ -45,6 +46,7 @@ pub use configuration::{
     RollbackRequest, SinkTestView, TableEdit, TableList, TablesView,
 };
 pub use confirmed::Confirmed;
+pub use convergence::{ClusterState, ConvergedView, ConvergenceCause, ConvergenceView, LagView};
 pub use diagnosis::{
     AccessView, CheckedSubscription, DecisionView, DeniedPublishView, DiagnosisView, IncidentKind,
     IncidentView, MessageView, MessagesView, RetainedMessagesView, RetainedTopicsView, RightsView,

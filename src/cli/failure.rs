@@ -30,6 +30,12 @@ pub(super) enum CommandFailure {
     /// The answer to the question is no. It was printed.
     #[error("")]
     Denied,
+    /// `status --check` has found the cluster catching up. That was printed.
+    #[error("")]
+    CatchingUp,
+    /// `status --check` has found the cluster partitioned. That was printed.
+    #[error("")]
+    Partitioned,
     /// The command was called with wrong arguments.
     #[error("{0}")]
     Usage(String),
@@ -44,10 +50,12 @@ pub(super) enum CommandFailure {
 }
 
 impl CommandFailure {
-    /// Returns 2 if the operator must change something, and 1 if trying again may help.
+    /// Returns 2 if the operator must change something, and 1 if trying again may help. `status --check` has further codes.
     pub(super) fn exit_code(&self) -> ExitCode {
         let usage = match self {
             CommandFailure::Config(_) | CommandFailure::Usage(_) => true,
+            CommandFailure::CatchingUp => return ExitCode::from(3),
+            CommandFailure::Partitioned => return ExitCode::from(4),
             CommandFailure::Start(error) => error.is_usage(),
             CommandFailure::System(..)
             | CommandFailure::Children(_)

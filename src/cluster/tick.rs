@@ -169,7 +169,7 @@ impl TickDriver {
             PeriodicJob::Replicas => replicas.poll_timeout(now),
             PeriodicJob::Heirs => streams.has_inherited().then(|| next_busy_tick(now)),
             PeriodicJob::Handovers => handovers.poll_timeout(now),
-            PeriodicJob::Health => self.health.is_behind().then(|| next_waiting_tick(now)),
+            PeriodicJob::Health => self.health.is_catching_up().then(|| next_busy_tick(now)),
             PeriodicJob::Progress => {
                 (context.work.awaited() != self.progress.0).then(|| next_waiting_tick(now))
             }
@@ -196,7 +196,7 @@ impl TickDriver {
             }
             PeriodicJob::Handovers => handovers.handle_tick(now),
             PeriodicJob::Health if now >= self.next_health_check => {
-                context.events.note_all(self.health.poll_news(&sets.status(now), now));
+                context.events.note_all(self.health.poll_news(&sets.status(now), &sets.convergence()));
                 context.events.summarize_session_moves();
                 // With many members, a check takes some time. It may take at most a hundredth of all time.
                 self.next_health_check = now + 100 * clock::since(now);

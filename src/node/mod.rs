@@ -376,7 +376,6 @@ impl Node {
             spawn(tick(broker.clone(), audit.clone())),
             spawn(serving),
             spawn(configuration.clone().follow()),
-            spawn(inspector.clone().watch_paths()),
             spawn(inspector.record()),
             spawn(spread::run(broker.clone(), cluster.clone())),
             spawn(histories.clone().serve_subscribers()),

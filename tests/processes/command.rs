@@ -320,7 +320,9 @@ fn dev_runs_a_cluster_and_stops_it() {
     dev.types("cut 3");
     dev.line_with("node3 is partitioned");
     wait_until("its side sees the others go", || sees(&of_last, "1 alive, 2 dead"));
-    wait_until("the others see it go", || sees(&http, "2 alive, 1 dead\nconverged  yes, members missing"));
+    wait_until("the others see it go", || {
+        sees(&http, "2 alive, 1 dead\nconverged  no\nstate      partitioned for")
+    });
     assert!(sees(&http, "node3@127.0.0.1  dead   none"), "nobody is linked to the dead");
     dev.types("heal");
     wait_until("all are back", || sees(&http, "3 alive") && sees(&of_last, "3 alive"));

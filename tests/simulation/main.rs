@@ -15,7 +15,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`convergence`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`readings`] | are a steady load for such tests |
 //! | [`poison_isolation_time`] | runs each history in a process of its own, so that a seed repeats it |
@@ -29,6 +29,7 @@ mod boxes;
 mod bridges;
 mod check;
 mod clocks;
+mod convergence;
 mod custody;
 mod decisions;
 mod device;

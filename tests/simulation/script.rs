@@ -257,6 +257,12 @@ impl Client {
         );
     }
 
+    /// Subscribes, and does not wait.
+    pub fn add_filter(&self, filter: &'static str) {
+        let order = Order::Subscribe { filter, no_local: false };
+        assert!(self.orders.send(order).is_ok(), "the client is disconnected");
+    }
+
     /// Returns the number of messages that the client has got with the retain flag.
     pub fn flagged(&self) -> usize {
         self.seen.lock().flagged

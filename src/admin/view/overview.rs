@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{LinkView, MemberState, Missing, NodeStats, PathView, QueueStateView, SinkView, SiteView};
+use super::{
+    ConvergenceView, LinkView, MemberState, Missing, NodeStats, PathView, QueueStateView, SinkView, SiteView,
+};
 
 /// `GET /api/v1/overview`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -17,6 +19,9 @@ pub struct OverviewView {
     pub cluster: String,
     /// One sentence that says whether all is well, and if not, what is worst.
     pub summary: String,
+    /// The state of the cluster, from the views of all nodes that answer. It is null if the node runs an earlier release.
+    #[serde(default)]
+    pub convergence: Option<ConvergenceView>,
     /// All that needs attention, the worst first.
     pub findings: Vec<Finding>,
     /// Whether the node was told to join a cluster, and has never reached it.
@@ -91,6 +96,13 @@ pub struct BottleneckView {
 pub struct NodeReport {
     /// Its statistics. `peers` has only the eight busiest members, and those that are unreachable, behind or waited for.
     pub stats: NodeStats,
+    /// The state of the cluster as it knows it; null if it runs an earlier release.
+    #[serde(default)]
+    pub convergence: Option<ConvergenceView>,
+    /// The members of its site that have not confirmed all of its changes, each with the number of those changes. It includes
+    /// changes in transit, and unreachable members.
+    #[serde(default)]
+    pub unconfirmed_changes: BTreeMap<String, u64>,
     /// The processor time of its process, in seconds.
     #[serde(default)]
     pub processor_seconds: Option<f64>,

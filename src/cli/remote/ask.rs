@@ -9,18 +9,25 @@ use super::backlogs::{BACKLOGS_API_PATH, losses};
 use super::{sites, topology};
 use crate::admin::view::NodeOverview;
 use crate::admin::view::SitesView;
+use crate::admin::view::{ClusterState, ConvergenceView, Finding, OverviewView};
 use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
-use crate::admin::view::{Finding, OverviewView};
 use crate::cli::client::{ApiClient, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::escape_controls_on_terminal;
 use crate::cli::table::{TextTable, terminal_width};
 
 const CLUSTER_API_PATH: &str = "/api/v1/cluster";
+/// How often `status --check` asks again for the answers of other nodes.
+const CHECK_REPEATS_MAX: usize = 3;
+/// The most lags that `status` lists below the state.
+const SHOWN_LAGS_MAX: usize = 4;
 
 /// Arguments of `rumormq status`.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct StatusArgs {
+    /// Exit with 0 only if the cluster is converged, with 3 if it is catching up, and with 4 if it is partitioned
+    #[arg(long)]
+    check: bool,
     #[command(flatten)]
     client: ApiClient,
 }
@@ -28,38 +35,80 @@ pub(in crate::cli) struct StatusArgs {
 impl StatusArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(CLUSTER_API_PATH, &[])?;
+        let mut overview = self.overview();
+        let convergence = overview.convergence.take();
         if self.client.json {
-            return print(&body);
+            let mut all: serde_json::Map<_, _> = parse_api_response(&body)?;
+            all.insert("convergence".to_owned(), serde_json::json!(convergence));
+            print(&serialize_api_response(&all)?)?;
+        } else {
+            print(&self.tables(&parse_api_response(&body)?, convergence.as_ref(), overview))?;
         }
-        // A node of release a0e3e2a has no such paths.
+        if self.check { check_converged(convergence.as_ref()) } else { Ok(()) }
+    }
+
+    /// Returns the overview, which a node of release a0e3e2a lacks. A check asks again while only late answers keep it from
+    /// passing, as they do on a lossy network.
+    fn overview(&self) -> OverviewView {
+        let ask = || parse_api_response(&self.client.ask("/api/v1/overview", &[]).ok()?).ok();
+        let is_unconfirmed =
+            |it: &ConvergenceView| it.state == ClusterState::Converged && !it.unanswered.is_empty();
+        let mut overview: OverviewView = ask().unwrap_or_default();
+        for _ in 0..CHECK_REPEATS_MAX {
+            if self.check && overview.convergence.as_ref().is_some_and(is_unconfirmed) {
+                overview = ask().unwrap_or_default();
+            }
+        }
+        overview
+    }
+
+    fn tables(
+        &self,
+        cluster: &ClusterView,
+        convergence: Option<&ConvergenceView>,
+        overview: OverviewView,
+    ) -> String {
         let backlogs = self
             .client
             .ask(BACKLOGS_API_PATH, &[("limit", "0")])
             .ok()
             .and_then(|body| parse_api_response(&body).ok());
-        let overview: OverviewView = self
-            .client
-            .ask("/api/v1/overview", &[])
-            .ok()
-            .and_then(|body| parse_api_response(&body).ok())
-            .unwrap_or_default();
+        let troubles = backlogs
+            .as_ref()
+            .and_then(losses)
+            .into_iter()
+            .chain(super::sinks::sink_problem_rows(&self.client))
+            .chain(finding_rows(overview.findings));
         let addresses = overview.nodes.into_iter().filter_map(|it| Some((it.name, it.address?)));
-        let addresses = address_table(addresses, terminal_width());
-        print(
-            &(summary(
-                &parse_api_response(&body)?,
-                &sites::ask(&self.client),
-                backlogs
-                    .as_ref()
-                    .and_then(losses)
-                    .into_iter()
-                    .chain(super::sinks::sink_problem_rows(&self.client))
-                    .chain(finding_rows(overview.findings))
-                    .collect(),
-                terminal_width(),
-            ) + &addresses),
-        )
+        summary(cluster, convergence, &sites::ask(&self.client), troubles.collect(), terminal_width())
+            + &address_table(addresses, terminal_width())
     }
+}
+
+/// Fails unless the cluster is known to be converged.
+fn check_converged(convergence: Option<&ConvergenceView>) -> Result<(), CommandFailure> {
+    let unknown =
+        |reason: &str| CommandFailure::Answer(format!("the cluster's state is not known: {reason}"));
+    let known =
+        convergence.ok_or_else(|| unknown("the node has not told it, or runs release 0.1.3 or earlier"))?;
+    match known.state {
+        ClusterState::Converged if known.unanswered.is_empty() => Ok(()),
+        ClusterState::Converged => Err(unknown(&format!("no answer from {}", known.unanswered.join(", ")))),
+        ClusterState::CatchingUp => Err(CommandFailure::CatchingUp),
+        ClusterState::Partitioned => Err(CommandFailure::Partitioned),
+    }
+}
+
+/// Returns the rows with the state of the cluster, the lags after the first, and the last convergence.
+fn convergence_rows(known: &ConvergenceView) -> Vec<Vec<String>> {
+    let row = |title: &str, text: String| vec![title.to_owned(), text];
+    let mut rows = vec![row("state", known.text.clone())];
+    // The text of a cluster that is catching up has the first lag.
+    let lags = known.lags.iter().skip(usize::from(known.state == ClusterState::CatchingUp));
+    rows.extend(lags.clone().take(SHOWN_LAGS_MAX).map(|lag| row("", lag.to_string())));
+    rows.extend((lags.len() > SHOWN_LAGS_MAX).then(|| row("", "and more: see --json".to_owned())));
+    rows.extend(known.recent.first().map(|it| row("last time", it.to_string())));
+    rows
 }
 
 /// Returns the text, the advice and the link of each finding.
@@ -117,6 +166,7 @@ pub(in crate::cli) fn print_to_stderr(line: &str) {
 
 fn summary(
     cluster: &ClusterView,
+    convergence: Option<&ConvergenceView>,
     sites: &SitesView,
     troubles: Vec<Vec<String>>,
     width: Option<usize>,
@@ -127,23 +177,19 @@ fn summary(
     }
     let states: Vec<String> =
         states.iter().map(|(state, count)| format!("{count} {}", state_name(*state))).collect();
-    let behind: Vec<&str> = cluster
-        .members
-        .iter()
-        .filter(|member| member.sets.values().any(|set| set.lag_ops > 0))
-        .map(|member| member.name.as_str())
-        .collect();
-    let is_away = |state: &MemberState| matches!(state, MemberState::Dead | MemberState::Stopped);
-    let away = cluster.members.iter().any(|member| is_away(&member.state));
-    let converged = match (cluster.converged, behind.is_empty()) {
-        (true, _) if away => "yes, members missing".to_owned(),
-        (true, _) => "yes".to_owned(),
-        (false, true) => "no".to_owned(),
-        (false, false) => format!("no, behind {}", behind.join(", ")),
+    let has = |state| cluster.members.iter().any(|member| member.state == state);
+    // An earlier release does not tell the state.
+    let is_converged = convergence
+        .map_or(cluster.converged && !has(MemberState::Dead), |it| it.state == ClusterState::Converged);
+    let converged = match is_converged {
+        true if has(MemberState::Stopped) => "yes, members missing",
+        true => "yes",
+        false => "no",
     };
     let mut table = TextTable::new(&["node", &cluster.node]);
     table.push(vec!["members".to_owned(), states.join(", ")]);
-    table.push(vec!["converged".to_owned(), converged]);
+    table.push(vec!["converged".to_owned(), converged.to_owned()]);
+    convergence.into_iter().flat_map(convergence_rows).for_each(|row| table.push(row));
     let is_alone =
         cluster.members.iter().all(|it| it.name == cluster.node || remote_site_of(it, sites).is_some());
     sites::site_status_rows(sites, is_alone).into_iter().chain(troubles).for_each(|row| table.push(row));
@@ -238,13 +284,42 @@ mod tests {
     use super::*;
     use crate::admin::fake::cluster;
 
+    fn catching_up() -> ConvergenceView {
+        let lag = |table, changes| serde_json::json!({"node": "a", "origin": "b", "table": table, "changes": changes, "seconds": 3});
+        let view = serde_json::json!({
+            "state": "catching up", "seconds": 3, "since_ms": 0, "unreachable": [], "stopped": [], "unanswered": [],
+            "text": "catching up for 3 s: a lacks 5 changes of b in routes",
+            "lags": [lag("routes", 5), lag("retained", 1)],
+            "recent": [{"cause": "heal", "ended_ms": 0, "seconds": 30, "partitioned_seconds": 80}],
+        });
+        serde_json::from_value(view).unwrap()
+    }
+
+    #[test]
+    fn the_check_passes_only_if_all_nodes_know_the_cluster_as_converged() {
+        let code =
+            |view: Option<ConvergenceView>| check_converged(view.as_ref()).err().map(|it| it.exit_code());
+        let with = |state, unanswered: &[&str]| {
+            let unanswered = unanswered.iter().map(ToString::to_string).collect();
+            Some(ConvergenceView { state, unanswered, ..ConvergenceView::default() })
+        };
+        assert_eq!(code(with(ClusterState::Converged, &[])), None);
+        assert_eq!(code(with(ClusterState::Converged, &["b"])), Some(1.into()));
+        assert_eq!(code(None), Some(1.into()));
+        assert_eq!(code(with(ClusterState::CatchingUp, &["b"])), Some(3.into()));
+        assert_eq!(code(with(ClusterState::Partitioned, &[])), Some(4.into()));
+    }
+
     #[test]
     fn a_cluster_is_summed_up() {
         assert_eq!(
-            summary(&cluster(), &SitesView::default(), vec![], Some(80)),
+            summary(&cluster(), Some(&catching_up()), &SitesView::default(), vec![], Some(80)),
             "node       node1@h\n\
              members    1 alive, 1 suspect, 1 dead\n\
-             converged  no, behind node2@h\n\
+             converged  no\n\
+             state      catching up for 3 s: a lacks 5 changes of b in routes\n           \
+                        a lacks 1 change of b in retained\n\
+             last time  converged 30.0 s after the heal of a partition of 80 s\n\
              \n\
              NAME     STATE    LINK         RTT MS  ROUTES  APPLIED  HEAD  LAG\n\
              node1@h  alive    self         -       3       3        3     -\n\

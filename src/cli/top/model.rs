@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Instant;
 
-use crate::admin::view::{MemberState, NodeStats, PeerStats, StatsView};
+use crate::admin::view::{ClusterState, ConvergenceView, MemberState, NodeStats, PeerStats, StatsView};
 
 /// Number of rates that are kept for the graph.
 const RATE_GRAPH_SAMPLES_MAX: usize = 200;
@@ -203,25 +203,29 @@ impl TopScreenModel {
         self.peer_rates.get(&(of.to_owned(), name.to_owned())).copied()
     }
 
-    /// Returns the state of a node as the others report it, the worst one first, with the number of nodes that report
-    /// this state and of those that report any.
-    pub(super) fn state(&self, name: &str) -> Option<(MemberState, usize, usize)> {
-        let stats = self.stats.as_ref()?;
-        let mut seen: Vec<MemberState> =
-            stats.nodes.iter().filter_map(|node| Some(self.peer(&node.node, name)?.state)).collect();
-        if self.node(name).is_some() {
-            seen.push(MemberState::Alive);
-        }
-        let worst = *seen.iter().max()?;
-        Some((worst, seen.iter().filter(|state| **state == worst).count(), seen.len()))
+    /// Returns the worst state that any node reports of a node.
+    pub(super) fn state(&self, name: &str) -> Option<MemberState> {
+        let seen = self.stats.as_ref()?.nodes.iter().filter_map(|node| self.peer(&node.node, name));
+        seen.map(|peer| peer.state).chain(self.node(name).map(|_| MemberState::Alive)).max()
     }
 
-    /// Returns whether all nodes have answered, reach each other, and have applied everything they know of.
-    pub(super) fn is_converged(&self) -> bool {
-        let is_whole = |node: &NodeStats| {
-            node.converged && node.peers.iter().all(|peer| peer.state != MemberState::Dead)
-        };
-        self.stats.as_ref().is_some_and(|stats| stats.missing.is_empty() && stats.nodes.iter().all(is_whole))
+    /// Returns the state of the cluster, if the node has told it.
+    pub(super) fn convergence(&self) -> Option<&ConvergenceView> {
+        self.overview.as_ref()?.convergence.as_ref()
+    }
+
+    /// Returns how many changes of `origin` a node is known to lack, and for how long in seconds.
+    pub(super) fn lag(&self, node: &str, origin: &str) -> (u64, f64) {
+        let own = self.peer(node, origin).map_or((0, 0.0), |it| (it.lag_ops, it.lag_seconds));
+        let lags = self.convergence().into_iter().flat_map(|it| &it.lags);
+        let overdue = lags.filter(|it| it.node == node && it.origin == origin);
+        overdue.map(|it| (it.changes, it.seconds)).reduce(|a, b| (a.0 + b.0, a.1.max(b.1))).unwrap_or(own)
+    }
+
+    /// Returns the state of the cluster as one node knows it.
+    pub(super) fn cluster_state_on(&self, name: &str) -> Option<ClusterState> {
+        let node = self.overview.as_ref()?.nodes.iter().find(|node| node.name == name)?;
+        Some(node.report.as_ref()?.convergence.as_ref()?.state)
     }
 }
 
@@ -260,7 +264,7 @@ mod tests {
     #[test]
     fn values_stay_while_the_node_is_away() {
         let (mut model, now) = (TopScreenModel::new(String::new()), Instant::now());
-        assert!(!model.is_converged(), "nothing is known yet");
+        assert!(model.convergence().is_none(), "nothing is known yet");
         model.handle_stats(stats(10.0, 100));
         model.handle_failure("gone".to_owned(), now);
         model.handle_failure("still gone".to_owned(), now + Duration::from_secs(5));

@@ -10,7 +10,7 @@ use ratatui::widgets::{Cell, Paragraph, Row, Sparkline, Table};
 
 use super::model::{Pane, TopScreenModel};
 use crate::admin::view::Finding;
-use crate::admin::view::{LinkKind, MemberState};
+use crate::admin::view::{ClusterState, LinkKind, MemberState};
 use crate::cli::remote::ask::state_name;
 use crate::cli::table::printable;
 use crate::thin::{CollectBTree, SmallCodeSort};
@@ -51,7 +51,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, model: &mut TopScreenModel, now: Insta
     match model.pane {
         Pane::Overview => overview(frame, model, body),
         Pane::Links => draw_node_matrix(frame, model, body, 7, LINKS_LEGEND, link),
-        Pane::Convergence => draw_node_matrix(frame, model, body, 9, CONVERGENCE_LEGEND, lag),
+        Pane::Convergence => draw_node_matrix(frame, model, body, 11, CONVERGENCE_LEGEND, lag),
         Pane::Buffers => buffers(frame, model, body),
     }
 }
@@ -86,14 +86,11 @@ fn summary(model: &TopScreenModel, now: Instant) -> Line<'static> {
         return Line::default();
     }
     let stats = model.stats.as_ref();
-    let missing = stats.map_or(0, |stats| stats.missing.len());
     let diverged: u64 = stats.iter().flat_map(|stats| &stats.nodes).map(|node| node.divergence_total).sum();
-    let (word, style) = match (model.is_converged(), missing) {
-        (true, _) => ("converged".to_owned(), GOOD),
-        (false, 0) => ("not converged".to_owned(), DOUBTFUL),
-        (false, missing) => (format!("not converged, {missing} without answer"), BAD),
-    };
-    let mut line = vec![Span::raw(format!("{names} nodes, ")), Span::styled(word, style)];
+    let state = model.convergence().map_or(Span::styled("state unknown", FAINT), |it| {
+        Span::styled(printable(&it.text), cluster_state_style(it.state))
+    });
+    let mut line = vec![Span::raw(format!("{names} nodes, ")), state];
     if diverged > 0 {
         line.push(Span::styled(format!(", {diverged} DIVERGENCES"), BAD));
     }
@@ -122,14 +119,14 @@ fn overview(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     .areas(area);
     let names: Vec<String> = model.names().into_iter().map(str::to_owned).collect();
     clamp_scroll_position(model, names.len(), list);
-    const NUMBERS: [u16; 8] = [10, 7, 7, 7, 6, 7, 7, 4];
+    const NUMBERS: [u16; 8] = [11, 7, 5, 5, 6, 6, 4, 11];
     let left =
         usize::from(list.width).saturating_sub(NUMBERS.iter().map(|width| usize::from(width + 1)).sum());
     let titles = fit_node_names_to_width(&names, left);
     let shown = names.iter().zip(titles).skip(model.row);
     let rows = shown.map(|(name, title)| node_row(model, name, title));
     let widths = std::iter::once(Constraint::Fill(1)).chain(NUMBERS.map(Constraint::Length));
-    let header = ["NODE", "STATE", "CLIENTS", "IN/S", "OUT/S", "DROP/S", "BUFFER", "LAG", "CONV"];
+    let header = ["NODE", "STATE", "CLIENTS", "IN/S", "OUT/S", "DROP/S", "BUFFER", "LAG", "CLUSTER"];
     frame.render_widget(Table::new(rows, widths).header(Row::new(header).style(HEADING)), list);
     frame.render_widget(cluster_totals_line(model, &names), totals);
     let width = usize::from(curve.width);
@@ -158,17 +155,10 @@ fn fit_node_names_to_width(names: &[String], width: usize) -> Vec<&str> {
 fn node_row(model: &TopScreenModel, name: &str, title: &str) -> Row<'static> {
     let state = match model.state(name) {
         None => Cell::from("unknown").style(BAD),
-        Some((state, seen, all)) => {
-            let text = if seen == all {
-                state_name(state).to_owned()
-            } else {
-                format!("{} {seen}/{all}", state_name(state))
-            };
-            Cell::from(text).style(state_style(state))
-        }
+        Some(state) => Cell::from(member_state_word(state)).style(state_style(state)),
     };
     let Some(node) = model.node(name) else {
-        return Row::new(vec![Cell::from(title.to_owned()), state, Cell::from("silent").style(FAINT)]);
+        return Row::new(vec![Cell::from(title.to_owned()), state]);
     };
     let rate = |of: fn(super::model::NodeRatesPerSecond) -> f64| {
         model.rates(name).map_or("-".to_owned(), |rates| format_compact_number(of(rates)))
@@ -185,7 +175,9 @@ fn node_row(model: &TopScreenModel, name: &str, title: &str) -> Row<'static> {
         Cell::from(rate(|rates| rates.dropped)).style(if dropped { DOUBTFUL } else { Style::new() }),
         Cell::from(bytes(buffered)),
         Cell::from(seconds(lag)).style(if lag > 0.0 { DOUBTFUL } else { Style::new() }),
-        if node.converged { Cell::from("yes").style(GOOD) } else { Cell::from("no").style(DOUBTFUL) },
+        model
+            .cluster_state_on(name)
+            .map_or(Cell::from("-"), |it| Cell::from(it.label()).style(cluster_state_style(it))),
     ])
 }
 
@@ -272,14 +264,15 @@ fn link(model: &TopScreenModel, names: &[String], from: &str, to: &str) -> (Stri
 }
 
 fn lag(model: &TopScreenModel, _: &[String], from: &str, to: &str) -> (String, Style) {
-    match model.peer(from, to) {
-        None => ("?".to_owned(), FAINT),
-        Some(peer) if peer.state >= MemberState::Dead => (state_name(peer.state).to_owned(), FAINT),
-        Some(peer) if peer.lag_ops == 0 && peer.lag_seconds == 0.0 => ("ok".to_owned(), GOOD),
-        Some(peer) => (
-            format!("{} {}", format_compact_number(peer.lag_ops as f64), seconds(peer.lag_seconds)),
-            DOUBTFUL,
-        ),
+    match (model.peer(from, to).map(|peer| peer.state), model.lag(from, to)) {
+        (Some(state), _) if state >= MemberState::Dead => {
+            (member_state_word(state).to_owned(), state_style(state))
+        }
+        (None, (0, _)) => ("?".to_owned(), FAINT),
+        (_, (0, 0.0)) => ("ok".to_owned(), GOOD),
+        (_, (changes, age)) => {
+            (format!("{} {}", format_compact_number(changes as f64), seconds(age)), DOUBTFUL)
+        }
     }
 }
 
@@ -317,6 +310,18 @@ fn buffers(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
 fn clamp_scroll_position(model: &mut TopScreenModel, rows: usize, area: Rect) {
     let visible = usize::from(area.height.saturating_sub(1)).max(1);
     model.row = model.row.min(rows.saturating_sub(visible));
+}
+
+fn member_state_word(state: MemberState) -> &'static str {
+    if state == MemberState::Dead { "unreachable" } else { state_name(state) }
+}
+
+fn cluster_state_style(state: ClusterState) -> Style {
+    match state {
+        ClusterState::Converged => GOOD,
+        ClusterState::CatchingUp => DOUBTFUL,
+        ClusterState::Partitioned => BAD,
+    }
 }
 
 fn state_style(state: MemberState) -> Style {

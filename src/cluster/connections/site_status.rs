@@ -7,7 +7,7 @@ use rumormq_gossip::NodeName;
 
 use super::site_review::LastSeenSiteTopology;
 use crate::cluster::context::{SiteStatus, WanLinkStatus};
-use crate::cluster::observe::{EventSubject, NewClusterEvent};
+use crate::cluster::observe::{CONVERGENCE_PATIENCE, EventSubject, NewClusterEvent};
 use crate::cluster::sites::{SiteMemberState, SiteName, topology};
 use crate::cluster::{Cluster, wakeups};
 
@@ -100,7 +100,10 @@ impl Cluster {
                     0.0
                 };
             }
-            status.catches_up_in = Duration::try_from_secs_f64(status.backlog.messages as f64 / *rate).ok();
+            // Messages that are only in transit are no backlog, and their number says nothing about a rate.
+            let is_late = status.backlog.oldest >= CONVERGENCE_PATIENCE;
+            status.catches_up_in =
+                Duration::try_from_secs_f64(status.backlog.messages as f64 / *rate).ok().filter(|_| is_late);
             if before.is_some_and(|it| it.wan_link.is_some()) != status.wan_link.is_some() {
                 let text = format!(
                     "site {} is {}",

@@ -1,16 +1,21 @@
-//! Shows the cluster to operators: counters, events, and the progress of long work. Nothing here changes a route, a
-//! message or a session.
+//! Shows the cluster to operators: its state, counters, events, and the progress of long work. Nothing here changes a
+//! route, a message or a session.
 //!
 //! For example, when the session of client `car-7` moves from node A to node B, B counts the move in
 //! `rumormq_takeovers_total`, and adds an event that names the client and A.
 
 mod congestion;
+mod convergence;
 mod counters;
 mod events;
 mod long_work;
 mod sent_bytes;
 
 pub use congestion::{BottleneckLink, LinkCongestionDetector};
+pub use convergence::{
+    CONVERGENCE_PATIENCE, ClusterEvidence, ClusterState, Convergence, ConvergenceCause, ConvergenceTracker,
+    LaggingLane, LaneProgress, MemberEvidence, OverdueLag, RECENT_CONVERGENCES_MAX,
+};
 pub use counters::{ClusterCounters, ForwardCounters};
 pub use events::{
     ClusterEventLog, EventSubject, NewClusterEvent, Newest, RecordedClusterEvent, SessionMoveResult,

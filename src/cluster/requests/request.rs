@@ -124,7 +124,7 @@ pub(super) const UNKNOWN_REQUEST_RESPONSE: &[u8] = b"\"unknown\"";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoResponseReason {
     /// The node is not alive, as far as this node knows.
-    #[error("it is dead, or cannot be heard from here")]
+    #[error("it is unreachable")]
     Dead,
     /// The node has announced its stop.
     #[error("it is stopped")]

@@ -1,37 +1,32 @@
 //! Watches the cluster, and reports changes: paths to members, convergence, repairs.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Counters, LinkState, MemberStatus, NodeName};
 
 use super::status::ClusterStatus;
-use crate::cluster::observe::{EventSubject, NewClusterEvent};
-
-/// A node that lacks changes of other nodes is reported only after this time. A shorter lag is normal.
-const LAG_REPORTED_AFTER: Duration = Duration::from_secs(1);
+use crate::cluster::observe::{ClusterState, Convergence, EventSubject, NewClusterEvent};
 
 /// Remembers the cluster's last status, to report changes of paths, repairs and convergence as events.
 #[derive(Debug, Default)]
 pub struct ClusterStatusWatcher {
     ways: BTreeMap<NodeName, LinkState>,
     counters: Counters,
-    /// Since when the node lacks writes that it knows of, and whether that was reported.
-    lag: Option<(Instant, bool)>,
+    state: Option<ClusterState>,
 }
 
 impl ClusterStatusWatcher {
-    /// Returns whether the node lacked changes of other nodes at the last call.
-    pub fn is_behind(&self) -> bool {
-        self.lag.is_some()
+    /// Returns whether the cluster was catching up at the last call.
+    pub fn is_catching_up(&self) -> bool {
+        self.state == Some(ClusterState::CatchingUp)
     }
 
     /// Returns the changes since the last call.
-    pub fn poll_news(&mut self, snapshot: &ClusterStatus, now: Instant) -> Vec<NewClusterEvent> {
+    pub fn poll_news(&mut self, snapshot: &ClusterStatus, convergence: &Convergence) -> Vec<NewClusterEvent> {
         let mut news = Vec::new();
         self.report_path_changes(snapshot, &mut news);
         self.report_repairs(&snapshot.counters, &mut news);
-        self.report_convergence(snapshot.converged, now, &mut news);
+        self.report_convergence(convergence, &mut news);
         news
     }
 
@@ -57,7 +52,7 @@ impl ClusterStatusWatcher {
                 }
                 (_, LinkState::Relayed(via)) => format!("reached through {}", via.name),
                 (LinkState::Direct, LinkState::None) => "link lost".to_owned(),
-                (_, LinkState::None) => "no longer reached".to_owned(),
+                (_, LinkState::None) => "unreachable".to_owned(),
             };
             news.push(NewClusterEvent { subject: EventSubject::Link, node: Some(name.clone()), text });
         }
@@ -85,27 +80,14 @@ impl ClusterStatusWatcher {
         }
     }
 
-    fn report_convergence(&mut self, converged: bool, now: Instant, news: &mut Vec<NewClusterEvent>) {
-        let text = match (converged, &mut self.lag) {
-            (true, None) => return,
-            (true, lag) => match lag.take() {
-                Some((since, true)) => {
-                    let took = now.saturating_duration_since(since);
-                    format!("converged again after {:.1} s", took.as_secs_f64())
-                }
-                _ => return,
-            },
-            (false, Some((since, told @ false)))
-                if now.saturating_duration_since(*since) >= LAG_REPORTED_AFTER =>
-            {
-                *told = true;
-                "behind: changes of other nodes have not arrived yet".to_owned()
-            }
-            (false, Some(_)) => return,
-            (false, lag @ None) => {
-                *lag = Some((now, false));
-                return;
-            }
+    fn report_convergence(&mut self, convergence: &Convergence, news: &mut Vec<NewClusterEvent>) {
+        let state = convergence.state;
+        if self.state.replace(state).is_none_or(|before| before == state) {
+            return;
+        }
+        let text = match convergence.just_finished() {
+            Some(it) => format!("converged {:.1} s after the {}", it.took.as_secs_f64(), it.cause.label()),
+            None => state.label().to_owned(),
         };
         news.push(NewClusterEvent { subject: EventSubject::Convergence, node: None, text });
     }
@@ -113,9 +95,12 @@ impl ClusterStatusWatcher {
 
 #[cfg(test)]
 mod tests {
+    use std::time::{Duration, Instant};
+
     use rumormq_gossip::{Incarnation, IncarnationId};
 
     use super::*;
+    use crate::cluster::observe::{ClusterEvidence, ConvergenceTracker, MemberEvidence};
 
     fn incarnation_id(name: &str) -> IncarnationId {
         IncarnationId { name: NodeName::parse(name).unwrap(), incarnation: Incarnation(1) }
@@ -153,9 +138,9 @@ mod tests {
     #[test]
     fn a_changed_way_is_reported_once() {
         let mut health_watch = ClusterStatusWatcher::default();
-        let now = Instant::now();
-        let mut poll_news =
-            |links: &[(&str, LinkState)]| texts(health_watch.poll_news(&snapshot(links), now));
+        let mut poll_news = |links: &[(&str, LinkState)]| {
+            texts(health_watch.poll_news(&snapshot(links), &Convergence::default()))
+        };
         let direct = || LinkState::Direct;
         assert_eq!(poll_news(&[("b@h", direct()), ("c@h", LinkState::None)]), ["b@h: linked"]);
         assert_eq!(poll_news(&[("b@h", direct()), ("c@h", LinkState::None)]), [""; 0]);
@@ -166,28 +151,27 @@ mod tests {
         );
         assert_eq!(
             poll_news(&[("b@h", LinkState::None), ("c@h", LinkState::None)]),
-            ["b@h: no longer reached", "c@h: link lost"]
+            ["b@h: unreachable", "c@h: link lost"]
         );
         // Members that are forgotten are reported elsewhere.
         assert_eq!(poll_news(&[]), [""; 0]);
     }
 
     #[test]
-    fn lasting_lag_is_reported() {
-        let mut health_watch = ClusterStatusWatcher::default();
-        let begin = Instant::now();
-        let mut poll_news = |converged, at: u64| {
-            let snapshot = ClusterStatus { converged, ..snapshot(&[]) };
-            texts(health_watch.poll_news(&snapshot, begin + Duration::from_millis(at)))
+    fn each_change_of_the_state_is_reported() {
+        let (mut health_watch, begin) = (ClusterStatusWatcher::default(), Instant::now());
+        let mut tracker = ConvergenceTracker::new(begin);
+        let mut poll_news = |member: Option<MemberEvidence>, at: u64| {
+            let now = begin + Duration::from_millis(at);
+            let members = member.map(|it| (incarnation_id("b@h").name, it)).into_iter().collect();
+            tracker.handle_evidence(ClusterEvidence { members, ..ClusterEvidence::default() }, now, at);
+            texts(health_watch.poll_news(&snapshot(&[]), &tracker.convergence(now)))
         };
-        assert_eq!(poll_news(true, 0), [""; 0]);
-        assert_eq!(poll_news(false, 100), [""; 0]);
-        assert_eq!(poll_news(true, 900), [""; 0]);
-        assert_eq!(poll_news(false, 1000), [""; 0]);
-        assert_eq!(poll_news(false, 2000), ["behind: changes of other nodes have not arrived yet"]);
-        assert_eq!(poll_news(false, 3000), [""; 0]);
-        assert_eq!(poll_news(true, 3500), ["converged again after 2.5 s"]);
-        assert_eq!(poll_news(true, 3600), [""; 0]);
+        assert_eq!(poll_news(Some(MemberEvidence::Silent), 0), [""; 0]);
+        assert_eq!(poll_news(Some(MemberEvidence::Reached), 2500), ["converged 2.5 s after the join"]);
+        assert_eq!(poll_news(Some(MemberEvidence::Reached), 3000), [""; 0]);
+        assert_eq!(poll_news(Some(MemberEvidence::Dead), 4000), ["partitioned"]);
+        assert_eq!(poll_news(None, 5000), ["converged"]);
     }
 
     #[test]
@@ -197,7 +181,7 @@ mod tests {
         let snapshot = ClusterStatus { counters, ..snapshot(&[]) };
         let expected =
             ["missing changes fetched from a third node, 3 times", "full snapshot fetched from its owner"];
-        assert_eq!(texts(health_watch.poll_news(&snapshot, Instant::now())), expected);
-        assert_eq!(health_watch.poll_news(&snapshot, Instant::now()), []);
+        assert_eq!(texts(health_watch.poll_news(&snapshot, &Convergence::default())), expected);
+        assert_eq!(health_watch.poll_news(&snapshot, &Convergence::default()), []);
     }
 }

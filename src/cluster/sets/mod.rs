@@ -9,6 +9,7 @@
 mod access;
 mod awaited_members;
 mod claims;
+mod convergence;
 mod departures;
 mod ended_starts;
 mod exclusive;
@@ -40,6 +41,7 @@ use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::ForwardStreams;
+use crate::cluster::observe::ConvergenceTracker;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wakeups::AsyncCondvar;
 use crate::cluster::wan_link::WanLink;
@@ -89,6 +91,8 @@ pub struct ReplicatedSets {
     /// The nodes whose routes are not known. Only the locks of the peers and of the broker's routes are taken under
     /// this one.
     unknown: Mutex<NodesWithUnknownRoutes>,
+    /// The state of the cluster. All other locks of the cluster may be taken under this one.
+    convergence: Mutex<ConvergenceTracker>,
     started: Instant,
 }
 
@@ -108,6 +112,7 @@ impl ReplicatedSets {
             restarted: Notify::new(),
             ended: Mutex::new(EndedOrigins::new(clock::now())),
             unknown: Mutex::default(),
+            convergence: Mutex::new(ConvergenceTracker::new(clock::now())),
             started: clock::now(),
             context,
             transport,

@@ -366,7 +366,8 @@ impl SetReplication {
                 } else {
                     tracing::info!(member = %incarnation_id, "the member {text}");
                 }
-                let node = Some(incarnation_id.name.clone());
+                // Displays have one word for a member that cannot be reached. The log keeps that of the metrics.
+                let (node, text) = (Some(incarnation_id.name.clone()), text.replace("dead", "unreachable"));
                 effects.news.push(NewClusterEvent { subject: EventSubject::Member, node, text });
                 match to {
                     Some(MemberState::Left) | None => {

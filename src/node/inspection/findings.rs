@@ -19,16 +19,15 @@ use crate::broker::{ClusterConfigRevision, UnrevokedEdge};
 use crate::cluster::membership::ForwardStallReason;
 use crate::cluster::sites::SiteName;
 use crate::cluster::wire::TrafficPurpose;
+use crate::node::members::names::{NAMES_PER_SENTENCE_MAX, join_names};
 use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
 const INTENDED_DROP_REASONS: [&str; 3] = ["offline", "expired", "denied"];
 /// The drops of QoS 0 messages, for which there is no promise. They are a finding only while they go on.
 const QOS_0_DROP_REASONS: [&str; 4] = ["slow_consumer", "no_link", "link_full", "overtaken"];
-/// The age from which routes or messages between live nodes are late, in seconds.
+/// The age from which messages between live nodes are late, in seconds.
 pub(super) const INTER_NODE_LAG_WARNING_SECS: f64 = 5.0;
-/// The most names in a sentence.
-const NAMES_PER_FINDING_MAX: usize = 3;
 
 /// Returns one sentence about the cluster.
 pub(super) fn summary(view: &OverviewView) -> String {
@@ -55,7 +54,7 @@ pub(super) fn collect_health_findings(
 ) -> Vec<Finding> {
     let mut found = HealthFindings { view, all: Vec::new() };
     for (site, nodes) in apart {
-        let nodes = names(nodes.iter().map(NodeName::as_str)).unwrap_or_default();
+        let nodes = join_names(nodes.iter().map(NodeName::as_str)).unwrap_or_default();
         let text = format!("{nodes} are in the site {site}, and reach each other only through another site.");
         let advice = "No message passes between them. If they are in different locations, give each location its own --site; otherwise check their network.";
         found.add(true, guide::SITE_PARTITIONED, text, advice);
@@ -65,6 +64,7 @@ pub(super) fn collect_health_findings(
     found.add_path_findings();
     found.add_network_findings();
     found.members();
+    found.add_convergence_findings();
     found.add_clock_findings();
     found.add_admission_findings();
     found.add_access_denial_findings();
@@ -79,7 +79,7 @@ pub(super) fn collect_health_findings(
         let advice = format!("All nodes and backups store it. Remove it, and apply the file again: {secret}");
         found.add(false, guide::SECRET, "The cluster's configuration has a secret.".to_owned(), &advice);
     }
-    if let Some(old) = names(old.iter().map(NodeName::as_str)) {
+    if let Some(old) = join_names(old.iter().map(NodeName::as_str)) {
         let advice = "Finish it soon. Until then, stop only one node at a time, and use no new settings.";
         found.add(
             false,
@@ -95,7 +95,7 @@ pub(super) fn collect_health_findings(
 /// Adds a finding for each kind of fault that edges have, behind the other critical ones.
 pub(super) fn add_edge_findings(findings: &mut Vec<Finding>, edges: &[UnrevokedEdge]) {
     for fault in edges.iter().filter_map(|edge| edge.fault).collect_set() {
-        let names = names(edges.iter().filter(|edge| edge.fault == Some(fault)).map(|edge| &*edge.name));
+        let names = join_names(edges.iter().filter(|edge| edge.fault == Some(fault)).map(|edge| &*edge.name));
         let advice = "See `rumormq edges`. Each edge node needs its own enrolment token, and each edge needs a [[grant]].";
         let text = format!("The edge {} needs an operator: {fault}.", names.unwrap_or_default());
         let at = findings.partition_point(|finding| finding.critical);
@@ -140,7 +140,7 @@ impl<'a> HealthFindings<'a> {
 
     /// Returns the sum of a number over all nodes, and the names of those that have any, unless it is 0.
     fn sum(&self, number: impl Fn(&NodeReport) -> u64) -> Option<(u64, String)> {
-        let nodes = names(self.reports().filter(|it| number(it) > 0).map(|it| &*it.stats.node))?;
+        let nodes = join_names(self.reports().filter(|it| number(it) > 0).map(|it| &*it.stats.node))?;
         Some((self.reports().map(number).fold(0, u64::saturating_add), nodes))
     }
 
@@ -155,7 +155,9 @@ impl<'a> HealthFindings<'a> {
                 to.insert(&*member.name);
             }
         }
-        let (Some(from), Some(to)) = (names(from.into_iter()), names(to.into_iter())) else { return };
+        let (Some(from), Some(to)) = (join_names(from.into_iter()), join_names(to.into_iter())) else {
+            return;
+        };
         let advice = "Messages wait, and sessions cannot move. `rumormq nodes` shows the links: check that the firewalls let TCP \
             reach the cluster ports, and that each node advertises an address that its neighbours reach.";
         self.add(true, guide::NO_PATH, format!("Alive, but without a path from {from}: {to}."), advice);
@@ -168,7 +170,7 @@ impl<'a> HealthFindings<'a> {
             let has_cause = |cause: &String| cause == stall.label();
             let Some((_, from)) = self.sum(|it| it.stalled.values().any(has_cause).into()) else { continue };
             let stalled = self.reports().flat_map(|it| &it.stalled).filter(|(_, cause)| has_cause(cause));
-            let to = names(stalled.map(|(to, _)| &**to).collect_set().into_iter()).unwrap_or_default();
+            let to = join_names(stalled.map(|(to, _)| &**to).collect_set().into_iter()).unwrap_or_default();
             let (entry, state, advice) = match stall {
                 ForwardStallReason::Blocked => (
                     guide::STUCK,
@@ -224,8 +226,10 @@ impl<'a> HealthFindings<'a> {
                 "Look for other traffic on the network, and for nodes that keep reconnecting."
             }
         };
-        let (nodes, seconds) =
-            (names(all.iter().map(|(node, _)| *node)).unwrap_or_default(), worst.delay_ms as f64 / 1000.0);
+        let (nodes, seconds) = (
+            join_names(all.iter().map(|(node, _)| *node)).unwrap_or_default(),
+            worst.delay_ms as f64 / 1000.0,
+        );
         let text =
             format!("The network is the bottleneck: queues add {seconds:.1} s from {from} to {}.", worst.to);
         let advice = format!(
@@ -277,7 +281,7 @@ impl<'a> HealthFindings<'a> {
             named.iter().map(|it| format!("{} for {:?} ({})", it.messages, it.receiver, it.reason)),
         );
         let receivers =
-            names(texts.iter().map(String::as_str)).map(|all| format!("{all}. ")).unwrap_or_default();
+            join_names(texts.iter().map(String::as_str)).map(|all| format!("{all}. ")).unwrap_or_default();
         let meaning = match !named.is_empty()
             && named.iter().all(|it| it.reason == crate::backlog::LossReason::Isolated.label())
         {
@@ -363,7 +367,7 @@ impl<'a> HealthFindings<'a> {
         };
         if let Some((waiting, nodes)) = self.sum(|it| late(it).unwrap_or(0)) {
             let text = format!(
-                "The cluster is catching up: {} from {nodes} still to be delivered.",
+                "Messages are late: {} from {nodes} still to be delivered.",
                 format_count_with_noun(waiting, "message")
             );
             self.add(false, guide::BACKLOG, text, "No action is needed while the number falls.");
@@ -541,9 +545,9 @@ impl<'a> HealthFindings<'a> {
         }
         for Difference { setting, values } in &self.view.differences {
             let side = |(value, nodes): &(String, Vec<String>)| {
-                format!("{} on {}", value, names(nodes.iter().map(String::as_str)).unwrap_or_default())
+                format!("{} on {}", value, join_names(nodes.iter().map(String::as_str)).unwrap_or_default())
             };
-            let sides: Vec<_> = values.iter().rev().take(NAMES_PER_FINDING_MAX).map(side).collect();
+            let sides: Vec<_> = values.iter().rev().take(NAMES_PER_SENTENCE_MAX).map(side).collect();
             let advice = "A client may be treated differently on each node: use the same value on all nodes, or set it once with `rumormq apply`.";
             self.add(
                 false,
@@ -553,20 +557,6 @@ impl<'a> HealthFindings<'a> {
             );
         }
     }
-}
-
-/// Returns the first names as a part of a sentence, or `None` if there are none.
-fn names<'a>(names: impl Iterator<Item = &'a str>) -> Option<String> {
-    let names: Vec<&str> = names.collect();
-    Some(match names.split_last()? {
-        (last, []) => (*last).to_owned(),
-        (last, first) if first.len() < NAMES_PER_FINDING_MAX => format!("{} and {last}", first.join(", ")),
-        _ => format!(
-            "{} and {} others",
-            names[..NAMES_PER_FINDING_MAX - 1].join(", "),
-            names.len() + 1 - NAMES_PER_FINDING_MAX
-        ),
-    })
 }
 
 /// Returns a number in groups of three digits, with its noun.
@@ -614,7 +604,7 @@ mod tests {
         assert_eq!(sentence(vec![dropping()]), "Dropped on a in the last hour: 32,000 messages.");
         assert_eq!(
             sentence(vec![dropping(), node("b", "s", dead, &[]), node("c", "ship", dead, &[])]),
-            "Site ship and b cannot be reached: down, or behind a partition."
+            "Site ship and b are unreachable: down, or behind a partition."
         );
     }
 
@@ -663,7 +653,7 @@ mod tests {
     #[test]
     fn a_member_that_is_reached_through_others_is_no_fault() {
         assert_eq!(findings_with(LinkKind::Relayed, |it| it.stats.peers[0].oldest_seconds = 0.0), []);
-        assert!(findings_with(LinkKind::Relayed, |_| ())[0].text.starts_with("The cluster is catching up"));
+        assert!(findings_with(LinkKind::Relayed, |_| ())[0].text.starts_with("Messages are late"));
     }
 
     #[test]

@@ -5,7 +5,6 @@ mod clients;
 pub(super) mod edges;
 mod findings;
 mod history;
-mod missing_paths;
 mod overview;
 pub(super) mod queues;
 mod topics;
@@ -15,12 +14,9 @@ mod users;
 use std::sync::Arc;
 use std::time::Duration;
 
-use parking_lot::Mutex;
-
 pub(crate) use self::audit::AUDIT_LOG_TARGET;
 pub(super) use self::audit::AuditWriter;
 use self::history::TrafficSampleHistory;
-use self::missing_paths::MissingPaths;
 use self::overview::NodeReportCache;
 pub(super) use self::overview::NodeReportResponse;
 use super::configuration::{BridgePlacement, ConfigApplier};
@@ -75,7 +71,6 @@ pub(super) struct ConsoleInspector {
     pub stats: NodeStatsCache,
     history: TrafficSampleHistory,
     reports: NodeReportCache,
-    missing_paths: Mutex<MissingPaths>,
 }
 
 impl ConsoleInspector {
@@ -85,7 +80,6 @@ impl ConsoleInspector {
             stats: NodeStatsCache::new(),
             history: TrafficSampleHistory::default(),
             reports: NodeReportCache::default(),
-            missing_paths: Mutex::default(),
         })
     }
 

@@ -12,12 +12,12 @@ use tokio::sync::watch;
 
 use super::{ConsoleInspector, findings, queues};
 use crate::admin::view::{
-    DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport, OverviewView,
-    PeerStats, WorkView,
+    ConvergenceView, DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport,
+    OverviewView, PeerStats, WorkView,
 };
 use crate::cluster::transport::LinkConfigConflict;
 use crate::machine::{self, clock, spawn, spawn_blocking};
-use crate::node::members::{sites, state_of, topology};
+use crate::node::members::{convergence, sites, state_of, topology};
 use crate::node::requests::GetReport;
 use crate::sensitive::{RedactionAudience, Sensitive};
 use crate::thin::{CollectBTree, SmallCodeSort};
@@ -191,7 +191,11 @@ impl ConsoleInspector {
         let status = cluster.sets.status(clock::now());
         let losses = cluster.sets.shown_losses();
         let paths = topology::paths(cluster, &status);
+        let known = cluster.sets.convergence();
+        let unconfirmed = cluster.sets.unconfirmed_changes().into_iter();
         NodeReport {
+            convergence: Some(convergence::view_of_node(&known, clock::cluster_ms())),
+            unconfirmed_changes: unconfirmed.map(|(name, count)| (name.to_string(), count)).collect_map(),
             processor_seconds: machine::processor_time().map(|time| time.as_secs_f64()),
             memory_bytes: machine::resident_bytes().map(|bytes| bytes as u64),
             listeners: self
@@ -205,7 +209,12 @@ impl ConsoleInspector {
             paths: topology::path_views(&paths)
                 .filter(|path| stats.peers.iter().any(|it| it.node == path.to))
                 .collect(),
-            without_path: self.missing_paths.lock().handle_paths(&paths, clock::now()),
+            without_path: known
+                .without_path
+                .iter()
+                .filter(|it| paths.contains_key(*it))
+                .map(NodeName::to_string)
+                .collect(),
             stalled: topology::stalls(
                 cluster,
                 &paths,
@@ -319,6 +328,7 @@ impl ConsoleInspector {
             differences,
             ..OverviewView::default()
         };
+        view.convergence = Some(self.cluster_state(&view.nodes));
         view.stranded = cluster.transport.has_never_reached_cluster();
         view.findings = findings::collect_health_findings(
             &view,
@@ -330,6 +340,18 @@ impl ConsoleInspector {
         findings::add_edge_findings(&mut view.findings, &self.node.broker.tables.edges());
         view.summary = findings::summary(&view);
         view
+    }
+
+    /// Returns the state of the cluster, from this node's present view and from the reports of the others.
+    fn cluster_state(&self, nodes: &[NodeOverview]) -> ConvergenceView {
+        let own = convergence::view_of_node(&self.node.cluster.sets.convergence(), clock::cluster_ms());
+        let me = self.own_node_name();
+        let reached = nodes.iter().filter(|it| {
+            it.name != me && it.state < MemberState::Dead && !own.unreachable.contains(&it.name)
+        });
+        let unanswered = reached.clone().filter(|it| it.report.is_none()).map(|it| it.name.clone()).collect();
+        let others = Vec::from_iter(reached.filter_map(|it| it.report.as_ref()?.convergence.as_ref()));
+        convergence::view_of_cluster(&own, &others, unanswered)
     }
 }
 

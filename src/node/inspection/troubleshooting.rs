@@ -50,6 +50,7 @@ entries! {
     NO_REPLICA: "copies", "a-backlog-has-no-replica";
     LOSS: "losses", "a-loss-is-reported";
     UNREACHABLE: "members", "a-node-is-down-or-unreachable";
+    CATCHING_UP: "members", "the-cluster-is-catching-up";
     NO_PATH: "paths", "a-node-has-no-path-to-a-member";
     STUCK: "paths", "messages-to-a-live-node-are-stuck";
     BAD_LINK: "members", "a-link-is-broken-or-slow";

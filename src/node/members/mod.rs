@@ -1,5 +1,7 @@
 //! Members of the cluster and their sites, in the terms of the HTTP API.
 
+pub(super) mod convergence;
+pub(super) mod names;
 pub(super) mod sites;
 pub(super) mod topology;
 

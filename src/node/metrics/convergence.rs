@@ -56,7 +56,7 @@ impl MetricsPage {
         );
         self.gauge(
             "converged",
-            "1 if this node has applied all known changes of all live members, and no hash differs.",
+            "1 if this node has applied all known changes of all live members, and no hash differs. It is also 1 in a partition: see cluster_state.",
             f64::from(u8::from(snapshot.converged)),
         );
         self.gauge(

@@ -2,6 +2,7 @@
 
 mod broker;
 mod certificates;
+mod cluster_state;
 mod configuration;
 mod convergence;
 mod edges;
@@ -47,7 +48,10 @@ pub(super) fn render_prometheus_metrics(
     let snapshot = cluster.sets.status(now);
     page.add_convergence_metrics(&snapshot);
     page.members(&snapshot, cluster.sets.missing_members().len());
-    page.mesh(&links(cluster), &paths(cluster, &snapshot));
+    let (convergence, paths) = (cluster.sets.convergence(), paths(cluster, &snapshot));
+    page.cluster_state(&convergence);
+    page.member_reach(&cluster.context, &convergence, &paths);
+    page.mesh(&links(cluster), &paths);
     page.bottleneck(cluster.context.bottleneck(now).is_some());
     page.forwards(cluster, now);
     page.sites(cluster, &snapshot);

@@ -32,7 +32,7 @@ const SITE_GAUGES: [(&str, &str, SiteGaugeGetter); 6] = [
     }),
     (
         "site_catch_up_seconds",
-        "Estimated time until the backlog for the site is empty. It is 0 unless the backlog is shrinking.",
+        "Estimated time until the backlog for the site is empty. It is 0 unless messages are 5 s old and their number falls.",
         |it| it.catches_up_in.unwrap_or_default().as_secs_f64(),
     ),
 ];

@@ -190,7 +190,7 @@ fn parts_are_not_taken_for_the_whole() {
         let reasons = column(&page, "missing", "reason");
         error["error"].as_str().is_some_and(|text| text.contains(&names[2]))
             && reasons.len() == 1
-            && reasons[0].starts_with("it is dead")
+            && reasons[0].starts_with("it is unreachable")
     });
 }
 

@@ -110,7 +110,7 @@ fn top_shows_the_cluster_and_its_changes() {
         &names[0],
         &names[1],
         &names[2],
-        "CONV",
+        "CLUSTER",
     ]);
     let mut publisher = connect(&nodes[1], "p");
     let is_counted = |top: &Terminal| {
@@ -131,7 +131,7 @@ fn top_shows_the_cluster_and_its_changes() {
     top.types("1");
 
     nodes[2].kill();
-    top.await_words(&["cannot be reached", "3 nodes, not converged, 1 without answer", "dead"]);
+    top.await_words(&["is unreachable: down", "3 nodes, partitioned for"]);
     let Some(asked) = nodes.first_mut() else { return };
     asked.kill();
     top.await_words(&["no answer for", &names[1]]);

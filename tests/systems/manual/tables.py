@@ -65,10 +65,13 @@ def current_pages(binary: str) -> dict[Path, str]:
     """Returns the text that each page with a generated table has to have."""
     # The caller's variables must not configure the nodes, or send the edge node to a proxy.
     plain = {name: it for name, it in os.environ.items() if not (name.startswith("RUMORMQ_") or name.lower().endswith("_proxy"))}
-    declared = declared_metrics()
+    # The page has a table of its own for the metrics that a healthy node lacks.
+    rest = (PAGES / "metrics.md").read_text(encoding="utf-8").partition("<!-- end -->")[2]
+    in_trouble = set(re.findall(r"^\| `(\w+)", rest, re.MULTILINE))
+    declared = declared_metrics() - in_trouble
     with mock.patch.dict(os.environ, plain, clear=True), node_with_all_features(binary) as node:
         poll(lambda: declared <= read_metrics(node).keys(), 30, pause=0.5)
-        metrics = read_metrics(node)
+        metrics = {name: it for name, it in read_metrics(node).items() if name not in in_trouble}
         openapi = json.loads(node.fetch("/api/v1/openapi.json", 30))
         defaults = output(binary, "check", "--print-default")
     missing = ", ".join(sorted(declared - metrics.keys()))

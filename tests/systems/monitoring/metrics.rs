@@ -13,6 +13,9 @@ use crate::monitoring::tool;
 /// The name, type and labels of every metric that users may rely on.
 const CONTRACT: &[(&str, &str, &[&str])] = &[
     // Convergence.
+    ("cluster_state", "gauge", &["state"]),
+    ("cluster_state_seconds", "gauge", &[]),
+    ("member_reach", "gauge", &["from", "peer", "to", "to_short"]),
     ("route_head_seq", "gauge", &[]),
     ("route_applied_seq", "gauge", &["origin"]),
     ("route_lag_ops", "gauge", &["origin"]),

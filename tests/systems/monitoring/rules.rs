@@ -89,10 +89,14 @@ fn the_metrics_of_panels_and_alerts_exist() {
     let _box =
         processes::Launch::new("box").flag("--edge-token-file", &token).flag("--data-dir", &data).start();
     processes::awaits("the site and the edge are known", processes::PATIENCE, || {
-        ["rumormq_site_up", "rumormq_edge_info{"].iter().all(|name| nodes[0].page("/metrics").contains(name))
+        ["rumormq_site_up", "rumormq_edge_info{", "rumormq_convergence_duration_seconds{"]
+            .iter()
+            .all(|name| nodes[0].page("/metrics").contains(name))
     });
     let page = Exposition::parse(&nodes[0].page("/metrics"));
-    let known: BTreeSet<&str> = page.samples.iter().map(|sample| sample.name.as_str()).collect();
+    let mut known: BTreeSet<&str> = page.samples.iter().map(|sample| sample.name.as_str()).collect();
+    // A healthy node lacks these. The tests in `tests/systems/convergence` find them in their panels.
+    known.extend(["rumormq_partition_info", "rumormq_table_lag_changes", "rumormq_table_lag_seconds"]);
     let queries = DASHBOARDS.iter().flat_map(|dashboard| dashboard.panels).flat_map(|panel| panel.queries);
     let rules = fs::read_to_string(folder().join("prometheus/rumormq.rules.yml")).expect("rules");
     let expressions = rules.lines().filter(|line| !line.contains("/") && !line.contains("rules"));

@@ -5,7 +5,9 @@ use ratatui::backend::TestBackend;
 
 use super::super::model::KeyPress;
 use super::*;
-use crate::admin::view::{Missing, NodeStats, PeerStats, StatsView};
+use crate::admin::view::{
+    ConvergenceView, Missing, NodeOverview, NodeReport, NodeStats, OverviewView, PeerStats, StatsView,
+};
 
 fn peer(node: &str, link: LinkKind) -> PeerStats {
     PeerStats {
@@ -54,7 +56,7 @@ fn stats(secs: u64) -> StatsView {
         peer("n3@host", LinkKind::Direct),
         peer("n4@host", LinkKind::Direct),
     ];
-    let missing = Missing { node: "n4@host".to_owned(), reason: "it is dead".to_owned() };
+    let missing = Missing { node: "n4@host".to_owned(), reason: "it is unreachable".to_owned() };
     StatsView {
         nodes: vec![node("n1@host", secs, first), node("n2@host", secs, second)],
         missing: vec![missing],
@@ -65,6 +67,13 @@ fn model() -> TopScreenModel {
     let mut model = TopScreenModel::new("http://127.0.0.1:18083".to_owned());
     model.handle_stats(stats(10));
     model.handle_stats(stats(12));
+    let text = "partitioned for 9 s: n4@host is unreachable".to_owned();
+    let convergence = Some(ConvergenceView { state: ClusterState::Partitioned, text, ..Default::default() });
+    let report = Some(NodeReport { convergence: convergence.clone(), ..NodeReport::default() });
+    let (name, site, state) = ("n1@host".to_owned(), String::new(), MemberState::Alive);
+    let nodes = vec![NodeOverview { name, address: None, site, state, report, silent: None }];
+    model.overview =
+        Some(OverviewView { convergence, nodes, summary: "n4".to_owned(), ..Default::default() });
     model
 }
 
@@ -97,14 +106,14 @@ const USUAL: (u16, u16) = (80, 24);
 fn the_overview_fits_the_usual_terminal() {
     let lines = screen(&mut model(), Instant::now(), USUAL);
     assert_eq!(lines[0], "RumorMQ according to http://127.0.0.1:18083");
-    assert_eq!(lines[1], "4 nodes, not converged, 1 without answer");
-    assert!(lines[2].starts_with(" 1 Overview   2 Links   3 Convergence   4 Buffers"), "{}", lines[2]);
-    shows(&lines, &["NODE", "STATE", "CLIENTS", "IN/S", "OUT/S", "DROP/S", "BUFFER", "LAG", "CONV"]);
-    shows(&lines, &["n1@host", "alive", "12k", "1.5k", "2.5M", "0", "70kB", "1.2s", "yes"]);
-    shows(&lines, &["n3@host", "alive", "silent"]);
-    shows(&lines, &["n4@host", "dead 1/2", "silent"]);
+    assert_eq!(lines[2], "4 nodes, partitioned for 9 s: n4@host is unreachable");
+    assert!(lines[3].starts_with(" 1 Overview   2 Links   3 Convergence   4 Buffers"), "{}", lines[3]);
+    shows(&lines, &["NODE", "STATE", "CLIENTS", "IN/S", "OUT/S", "DROP/S", "BUFFER", "LAG", "CLUSTER"]);
+    shows(&lines, &["n1@host", "alive", "12k", "1.5k", "2.5M", "0", "70kB", "1.2s", "partitioned"]);
+    shows(&lines, &["n3@host", "alive"]);
+    shows(&lines, &["n4@host", "unreachable"]);
     shows(&lines, &["all: 3.0k in/s", "5.0M out/s", "24k clients", "0 sessions, 0 queued"]);
-    shows(&lines, &["n4@host: it is dead"]);
+    shows(&lines, &["n4@host: it is unreachable"]);
     assert!(lines[23].starts_with("q quit"), "{}", lines[23]);
 }
 
@@ -116,8 +125,8 @@ fn long_names_and_legends_fit_the_usual_terminal() {
         vec![node(&long(0), 1, vec![peer(&long(1), LinkKind::Direct)]), node(&long(1), 1, Vec::new())];
     model.handle_stats(StatsView { nodes, missing: Vec::new() });
     let lines = screen(&mut model, Instant::now(), USUAL);
-    shows(&lines, &["rumormq-0 ", "alive", "12k", "yes"]);
-    shows(&lines, &["rumormq-1 ", "alive", "12k", "yes"]);
+    shows(&lines, &["rumormq-0 ", "alive", "12k"]);
+    shows(&lines, &["rumormq-1 ", "alive", "12k"]);
     let same = ["n@a", "n@b"].map(str::to_owned);
     assert_eq!(fit_node_names_to_width(&same, 1), same, "without their hosts they would be one");
     for line in LINKS_LEGEND.iter().chain(&CONVERGENCE_LEGEND) {
@@ -136,7 +145,7 @@ fn the_matrices_show_what_each_node_reports_of_each() {
     shows(&lines, &["3 n3@host", "?", "?", "·", "?"]);
     model.handle_key(KeyPress::Next);
     let lines = screen(&mut model, Instant::now(), USUAL);
-    shows(&lines, &["1 n1@host", "·", "ok", "5 1.2s", "dead"]);
+    shows(&lines, &["1 n1@host", "·", "ok", "5 1.2s", "unreachable"]);
     model.handle_key(KeyPress::Next);
     let lines = screen(&mut model, Instant::now(), USUAL);
     shows(&lines, &["n1@host", "n4@host", "7", "70kB", "12s", "0"]);

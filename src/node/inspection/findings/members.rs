@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{HealthFindings, INTER_NODE_LAG_WARNING_SECS, guide, names};
-use crate::admin::view::{MemberState, NodeOverview, NodeReport};
+use super::{HealthFindings, guide, join_names};
+use crate::admin::view::{ClusterState, MemberState, NodeOverview, NodeReport};
 use crate::thin::CollectBTree;
 
 impl HealthFindings<'_> {
@@ -47,7 +47,7 @@ impl HealthFindings<'_> {
 
     /// Returns the entries of a list in all reports, as a part of a sentence.
     fn join_reported_names(&self, list: fn(&NodeReport) -> &Vec<String>) -> Option<String> {
-        names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())
+        join_names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())
     }
 
     pub(super) fn members(&mut self) {
@@ -71,8 +71,9 @@ impl HealthFindings<'_> {
         let singles = Vec::from_iter(
             with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(node_name_with_address),
         );
-        if let Some(away) = names(sites.iter().chain(&singles).map(String::as_str)) {
+        if let Some(away) = join_names(sites.iter().chain(&singles).map(String::as_str)) {
             let (gone, argument) = if sites.is_empty() { ("node", "NODE") } else { ("site", "--site NAME") };
+            let verb = if sites.len() + singles.len() == 1 { "is" } else { "are" };
             let advice = &format!(
                 "Messages wait, and are delivered when it is reachable again: check the machines and the network. \
                  If a {gone} will not come back, run `rumormq forget {argument}`."
@@ -80,12 +81,12 @@ impl HealthFindings<'_> {
             self.add(
                 true,
                 guide::UNREACHABLE,
-                format!("{away} cannot be reached: down, or behind a partition."),
+                format!("{away} {verb} unreachable: down, or behind a partition."),
                 advice,
             );
         }
         let stopped = Vec::from_iter(with(MemberState::Stopped).map(node_name_with_address));
-        if let Some(stopped) = names(stopped.iter().map(String::as_str)) {
+        if let Some(stopped) = join_names(stopped.iter().map(String::as_str)) {
             self.add(
                 false,
                 guide::UNREACHABLE,
@@ -93,7 +94,7 @@ impl HealthFindings<'_> {
                 "Messages wait for a stopped node: start it again, or run `rumormq forget NODE`.",
             );
         }
-        if let Some(suspects) = names(with(MemberState::Suspect).map(|node| &*node.name)) {
+        if let Some(suspects) = join_names(with(MemberState::Suspect).map(|node| &*node.name)) {
             self.add(
                 false,
                 guide::UNREACHABLE,
@@ -110,7 +111,7 @@ impl HealthFindings<'_> {
         let broken = broken
             .map(|it| format!("from {} to {}", (&it.from).min(&it.to), (&it.from).max(&it.to)))
             .collect_set();
-        if let Some(broken) = names(broken.iter().map(String::as_str)) {
+        if let Some(broken) = join_names(broken.iter().map(String::as_str)) {
             self.add(
                 false,
                 guide::BAD_LINK,
@@ -130,7 +131,7 @@ impl HealthFindings<'_> {
         let silent: Vec<_> =
             nodes.iter().filter_map(|node| Some((&*node.name, node.silent.as_ref()?))).collect();
         if let (Some(names), Some((_, reason))) =
-            (names(silent.iter().map(|(name, _)| *name)), silent.first())
+            (join_names(silent.iter().map(|(name, _)| *name)), silent.first())
         {
             self.add(
                 false,
@@ -147,19 +148,24 @@ impl HealthFindings<'_> {
                 "The data is repaired automatically. This is a bug: keep the log, and report it.",
             );
         }
-        if let Some((_, nodes)) = self.sum(|it| {
-            it.stats
-                .peers
-                .iter()
-                .any(|peer| peer.state < MemberState::Dead && peer.lag_seconds > INTER_NODE_LAG_WARNING_SECS)
-                .into()
-        }) {
-            self.add(
-                false,
-                guide::BAD_LINK,
-                format!("Routes are late on {nodes}."),
-                "Meanwhile, new subscriptions miss messages that are published there: check the load and the network.",
-            );
+    }
+
+    /// Names the state of the cluster, unless it is converged or an earlier finding has its cause.
+    pub(super) fn add_convergence_findings(&mut self) {
+        let Some(known) = &self.view.convergence else { return };
+        let text = format!("The cluster has been {}.", known.text);
+        match known.state {
+            ClusterState::Converged => {}
+            ClusterState::CatchingUp => {
+                let advice = "Meanwhile, new subscriptions may miss messages. If the number does not fall, check the load and the network.";
+                self.add(false, guide::CATCHING_UP, text, advice);
+            }
+            ClusterState::Partitioned if self.all.iter().any(|it| it.critical) => {}
+            ClusterState::Partitioned => {
+                let advice =
+                    "Other nodes do not reach it, although this one does: `rumormq nodes` shows the links.";
+                self.add(true, guide::UNREACHABLE, text, advice);
+            }
         }
     }
 }
