@@ -39,6 +39,33 @@ tests:
       - {eval_time: 20m, alertname: RumorMQNameConflict}
       - {eval_time: 2m, alertname: RumorMQNodeUnreachable}
 
+  - name: the worst state of all nodes counts, once it lasts
+    interval: 15s
+    input_series:
+      - {series: 'rumormq_cluster_state{cluster="c", node="n1@h", state="partitioned"}', values: "0 1 1 0 1x27 0x48"}
+      - {series: 'rumormq_cluster_state{cluster="c", node="n2@h", state="partitioned"}', values: "0x80"}
+      - {series: 'rumormq_cluster_state{cluster="c", node="n2@h", state="catching up"}', values: "1x80"}
+    alert_rule_test:
+      - {eval_time: 30s, alertname: RumorMQPartitioned}
+      - eval_time: 2m
+        alertname: RumorMQPartitioned
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c}
+            exp_annotations:
+              summary: "The cluster c is partitioned"
+              description: A member is unreachable, and messages for it wait. `rumormq status` names it.
+              runbook: "docs/guides/troubleshooting.md#a-node-is-down-or-unreachable"
+      - {eval_time: 7m, alertname: RumorMQCatchingUp}
+      - {eval_time: 12m, alertname: RumorMQCatchingUp}
+      - eval_time: 14m
+        alertname: RumorMQCatchingUp
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c}
+            exp_annotations:
+              summary: "The cluster c is catching up"
+              description: For 5 minutes, a node has lacked changes of another. `rumormq status` names the nodes and the table.
+              runbook: "docs/guides/troubleshooting.md#the-cluster-is-catching-up"
+
   - name: everything is wrong
     interval: 15s
     input_series:

@@ -3,6 +3,28 @@
 groups:
   - name: rumormq
     rules:
+      - alert: RumorMQPartitioned
+        expr: max by (cluster) (rumormq_cluster_state{state="partitioned"}) == 1
+        for: 45s # Longer than one sample lasts if nodes are scraped every 30 s.
+        labels:
+          severity: critical
+        annotations:
+          summary: "The cluster {{ $labels.cluster }} is partitioned"
+          description: A member is unreachable, and messages for it wait. `rumormq status` names it.
+          runbook: "docs/guides/troubleshooting.md#a-node-is-down-or-unreachable"
+
+      - alert: RumorMQCatchingUp
+        expr: >-
+          max by (cluster) (rumormq_cluster_state{state="catching up"}) == 1
+          unless on (cluster) rumormq_cluster_state{state="partitioned"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster {{ $labels.cluster }} is catching up"
+          description: For 5 minutes, a node has lacked changes of another. `rumormq status` names the nodes and the table.
+          runbook: "docs/guides/troubleshooting.md#the-cluster-is-catching-up"
+
       - alert: RumorMQDiverged
         expr: increase(rumormq_divergence_detected_total[15m]) > 0
         labels:
