@@ -10,7 +10,6 @@ mod load;
 mod metrics;
 mod panels;
 mod partition;
-mod picture;
 mod prometheus;
 mod rules;
 mod tool;

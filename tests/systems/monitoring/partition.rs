@@ -1,5 +1,5 @@
-//! Prometheus observes a cluster that is split, heals, and is then partly cut. Every panel and every alert has data,
-//! and the correct data where that can be known.
+//! Prometheus observes a cluster that is partitioned, heals, and then loses one link. Every panel has data or says why it
+//! has none, every alert has data, and the data is correct where that can be known.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
@@ -11,22 +11,17 @@ use support::processes::netns::Network;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 
 use crate::monitoring::load::Load;
-use crate::monitoring::panels::{DASHBOARDS, Panel};
-use crate::monitoring::prometheus::{Condition, Prometheus, Series, now};
-use crate::monitoring::{picture, with_tls};
+use crate::monitoring::panels::{DASHBOARDS, Kind, Panel, UNKNOWN};
+use crate::monitoring::prometheus::{Condition, Prometheus, Series};
+use crate::monitoring::with_tls;
 
 /// When the cluster was in each state, in seconds.
-pub struct Moments {
-    pub began: f64,
-    pub before: f64,
-    pub cut: f64,
-    pub during: f64,
-    pub healed: f64,
-    pub after: f64,
-    pub cut_in_part: f64,
-    pub relayed: f64,
-    pub mended: f64,
-    pub end: f64,
+struct Moments {
+    before: f64,
+    during: f64,
+    after: f64,
+    relayed: f64,
+    end: f64,
 }
 
 #[test]
@@ -55,24 +50,23 @@ fn every_panel_and_alert_shows_what_happens() {
         ("min(rumormq_link_up)", |up| up == 1.0),
         ("count(count_values(\"hash\", rumormq_route_set_hash))", |count| count == 1.0),
         ("max(rumormq_route_lag_seconds)", |lag| lag == 0.0),
+        ("min(rumormq_cluster_state{state=\"converged\"})", |converged| converged == 1.0),
         ("min(rumormq_converged_seconds)", |secs| secs > 1.0),
         ("max(rumormq_forward_unacked)", |count| count < 20.0),
         ("max(rumormq_forward_oldest_seconds)", |secs| secs < 1.0),
     ];
     let moments = load.during(&nodes, || {
-        let began = now();
         load.churn.store(true, Ordering::Relaxed);
         holds_for(8);
         load.churn.store(false, Ordering::Relaxed);
         let before = moment("all is well", well);
 
         load.churn.store(true, Ordering::Relaxed);
-        let cut = now();
         hosts[2].separate(&hosts[0]);
         hosts[2].separate(&hosts[1]);
         holds_for(5);
         load.churn.store(false, Ordering::Relaxed);
-        let split: &[Condition] = &[
+        let partitioned: &[Condition] = &[
             ("min(rumormq_members{state=\"alive\"})", |count| count == 1.0),
             ("max(rumormq_members{state=\"alive\"})", |count| count == 2.0),
             ("max(rumormq_members{state=\"suspect\"})", |count| count == 0.0),
@@ -81,159 +75,159 @@ fn every_panel_and_alert_shows_what_happens() {
             ("count(count_values(\"hash\", rumormq_route_set_hash))", |count| count == 2.0),
             ("min(rumormq_converged_seconds)", |secs| secs > 1.0),
             ("count(rumormq_forward_oldest_seconds > 4)", |count| count == 4.0),
+            ("sum(rumormq_partition_info)", |unreachable| unreachable == 4.0),
+            ("count(ALERTS{alertname=\"RumorMQPartitioned\"})", |count| count == 1.0),
         ];
-        let during = moment("each side is one", split);
+        let during = moment("each side is one", partitioned);
 
         hosts[2].heal();
-        let healed = now();
         let after = moment("all is well again", well);
 
         hosts[2].separate(&hosts[0]);
-        let cut_in_part = now();
         let round: &[Condition] = &[
             ("sum(rumormq_link_relayed)", |relayed| relayed == 2.0),
             ("sum(rumormq_link_up)", |up| up == 4.0),
+            ("count(rumormq_member_reach == 2)", |relayed| relayed == 2.0),
+            ("min(rumormq_cluster_state{state=\"converged\"})", |converged| converged == 1.0),
             ("min(rumormq_members{state=\"alive\"})", |count| count == 3.0),
             ("min(rumormq_converged_seconds)", |secs| secs > 1.0),
         ];
         let relayed = moment("there is a way round", round);
         holds_for(2);
         hosts[2].heal();
-        let mended = now();
         moment("the direct way is back", well);
         holds_for(2);
         let end = moment("and stays", well);
-        Moments { began, before, cut, during, healed, after, cut_in_part, relayed, mended, end }
+        Moments { before, during, after, relayed, end }
     });
-    let view = View { prometheus, nodes, moments };
-    view.every_expression_has_data();
+    let view = View { prometheus, moments };
+    view.every_panel_has_data_or_a_reason();
     view.known_values_are_right();
     view.alerts_are_in_order();
-    picture::draw(&view);
 }
 
-pub struct View {
-    pub prometheus: Prometheus,
-    nodes: Vec<Process>,
-    pub moments: Moments,
+struct View {
+    prometheus: Prometheus,
+    moments: Moments,
 }
 
 impl View {
     /// Replaces the variables that Grafana would replace.
-    pub fn fill_in(&self, expression: &str) -> String {
+    fn fill_in(&self, expression: &str) -> String {
         expression
             .replace("$cluster", "rumormq")
             .replace("$node", ".*")
             .replace("$__rate_interval", "8s")
             .replace("$__range", "60s")
+            .replace("$__interval_ms", "5000")
+            .replace("$__interval", "5s")
     }
 
-    fn every_expression_has_data(&self) {
+    fn every_panel_has_data_or_a_reason(&self) {
         let Moments { before, during, after, relayed, .. } = self.moments;
-        // This cluster has no sites, sinks, edges and queues.
-        for panel in DASHBOARDS
-            .iter()
-            .filter(|it| !["sites", "sinks", "edges"].contains(&it.name))
-            .flat_map(|dashboard| dashboard.panels)
-        {
-            for query in panel.queries {
-                let expression = self.fill_in(&query.expression());
-                let found = [before, during, after, relayed].map(|at| self.prometheus.query(&expression, at));
-                let has_data = found.iter().flatten().any(|series| series.value().is_finite());
-                assert!(has_data, "{}: nothing for {expression}", panel.title);
-                let names: BTreeSet<&str> =
-                    query.legend.split("{{").skip(1).filter_map(|rest| rest.split("}}").next()).collect();
-                for series in found.iter().flatten() {
-                    let missing: Vec<_> = names.iter().filter(|name| series.label(name).is_empty()).collect();
-                    assert!(missing.is_empty(), "{}: no {missing:?} in {series:?}", panel.title);
+        for panel in DASHBOARDS.iter().flat_map(|dashboard| dashboard.panels) {
+            for at in [before, during, after, relayed] {
+                let mut is_empty = panel.kind != Kind::Fold;
+                for query in panel.queries {
+                    let legend = query.legend();
+                    let mut labels: Vec<&str> =
+                        legend.split("{{").skip(1).filter_map(|rest| rest.split("}}").next()).collect();
+                    if let Kind::Table { columns, sort_by, .. } = panel.kind {
+                        labels.extend(columns.iter().map(|column| column.field).chain([sort_by]));
+                        labels.retain(|field| *field != "Value");
+                    }
+                    for series in self.prometheus.query(&self.fill_in(&query.expression()), at) {
+                        is_empty = false;
+                        assert!(series.value().is_finite(), "{}: {series:?}", panel.title);
+                        let missing = labels.iter().find(|label| series.label(label).is_empty());
+                        assert_eq!(missing, None, "{}: {series:?}", panel.title);
+                    }
                 }
+                assert!(!is_empty || panel.if_empty != UNKNOWN, "{} has no data", panel.title);
             }
         }
     }
 
-    /// Returns the values of a panel's query, by the numbers of the nodes in these labels.
+    /// Returns the values of a panel's query, by the values of these labels.
     fn panel(&self, title: &str, query: usize, labels: &[&str], at: f64) -> BTreeMap<String, f64> {
         let panels = DASHBOARDS.iter().flat_map(|dashboard| dashboard.panels);
         let panel: &Panel = panels.into_iter().find(|panel| panel.title == title).expect("a panel");
         let found = self.prometheus.query(&self.fill_in(&panel.queries[query].expression()), at);
-        let name = |series: &Series| {
-            let names = labels.iter().map(|label| series.label(label).split('@').next().unwrap_or_default());
-            names.collect::<Vec<_>>().join(" ")
+        // The hosts have addresses for names, which differ from run to run.
+        let without_hosts = |names: String| {
+            names.split(' ').map(|name| name.split('@').next().unwrap_or(name)).collect::<Vec<_>>().join(" ")
         };
-        found.iter().map(|series| (name(series), series.value())).collect()
+        let name = |series: &Series| {
+            let names = labels.iter().map(|label| series.label(label));
+            names.collect::<Vec<_>>().join(" | ")
+        };
+        found.iter().map(|series| (without_hosts(name(series)), series.value())).collect()
     }
 
     fn known_values_are_right(&self) {
-        let Moments { before, during, after, relayed, end, .. } = self.moments;
+        let Moments { before, during, after, relayed, end } = self.moments;
         let number = |title, at| self.panel(title, 0, &[], at)[""];
-        for (at, hashes, fewest, most) in [
-            (before, 1.0, 3.0, 3.0),
-            (during, 2.0, 1.0, 2.0),
-            (after, 1.0, 3.0, 3.0),
-            (relayed, 1.0, 3.0, 3.0),
-        ] {
-            // The other side of a cut is unknown. Each side has everything that it can have.
-            assert_eq!(number("Converged?", at), 1.0);
-            assert_eq!(number("Distinct set hashes", at), hashes);
-            assert_eq!(number("Diverged", at), 0.0);
-            assert_eq!(number("Nodes", at), 3.0, "Prometheus reaches all");
-            assert_eq!(number("Live members, fewest and most", at), fewest);
-            assert_eq!(self.panel("Live members, fewest and most", 1, &[], at)[""], most);
-        }
-        let nodes =
-            |values: [(&str, f64); 3]| BTreeMap::from(values.map(|(name, value)| (name.to_owned(), value)));
-        let alive = |at| self.panel("Members as seen by each node", 0, &["node"], at);
-        assert_eq!(alive(before), nodes([("n1", 3.0), ("n2", 3.0), ("n3", 3.0)]));
-        assert_eq!(alive(during), nodes([("n1", 2.0), ("n2", 2.0), ("n3", 1.0)]));
-        assert_eq!(alive(after), nodes([("n1", 3.0), ("n2", 3.0), ("n3", 3.0)]));
-        let dead = self.panel("Members as seen by each node", 1, &["node", "state"], during);
-        assert_eq!(dead, nodes([("n1 dead", 1.0), ("n2 dead", 1.0), ("n3 dead", 2.0)]));
-
-        let links = |at| self.panel("Links", 0, &["node", "peer"], at);
-        for (at, between_1_and_3, between_2_and_3) in
-            [(before, 2.0, 2.0), (during, 0.0, 0.0), (after, 2.0, 2.0), (relayed, 1.0, 2.0), (end, 2.0, 2.0)]
+        let rows =
+            |rows: &[(&str, f64)]| BTreeMap::from_iter(rows.iter().map(|&(name, it)| (name.to_owned(), it)));
+        for (at, state, unreachable) in
+            [(before, 0.0, 0.0), (during, 2.0, 1.0), (after, 0.0, 0.0), (relayed, 0.0, 0.0)]
         {
-            let links = links(at);
-            assert_eq!(links.len(), 6, "all pairs, at all times: {links:?}");
-            for (pair, expected) in [
-                ("n1 n2", 2.0),
-                ("n2 n1", 2.0),
-                ("n1 n3", between_1_and_3),
-                ("n3 n1", between_1_and_3),
-                ("n2 n3", between_2_and_3),
-                ("n3 n2", between_2_and_3),
-            ] {
-                assert_eq!(links[pair], expected, "{pair}");
-            }
+            assert_eq!(number("State", at), state);
+            assert_eq!(number("Unreachable", at), unreachable);
+            assert_eq!(number("Nodes that answer", at), 3.0, "Prometheus reaches all");
         }
+        assert_eq!(number("State over time", during), 2.0);
+        let sides = |at| self.panel("Sides", 0, &["side", "unreachable"], at);
+        assert_eq!(sides(during), rows(&[("n1 n2 | n3", 1.0), ("n3 | n1 n2", 2.0)]));
+        assert_eq!(sides(after), rows(&[]));
+        assert_eq!(self.panel("Missing nodes", 0, &["node"], during), rows(&[("n3", 5.0)]));
+        let recent = self.panel("Recent convergences", 0, &["cause"], after);
+        assert_eq!(recent["heal"], number("Last convergence", after));
 
-        let waiting = |title, at, pair: &str| self.panel(title, 0, &["node", "peer"], at)[pair];
-        for pair in ["n1 n3", "n2 n3", "n3 n1", "n3 n2"] {
-            assert!(waiting("Forward buffers: messages", during, pair) > 5.0, "{pair}");
-            assert!(waiting("Forward buffers: bytes", during, pair) > 50.0, "{pair}");
-            assert!(waiting("Forward buffers: oldest", during, pair) > 4.0, "{pair}");
-            for at in [before, after, end] {
-                assert!(waiting("Forward buffers: messages", at, pair) < 20.0, "{pair}");
-                assert!(waiting("Forward buffers: oldest", at, pair) < 1.0, "{pair}");
-            }
+        let (direct, through_2, unreachable) = (1.0, 2.0, 5.0);
+        for (at, between_1_and_3, between_2_and_3) in [
+            (before, direct, direct),
+            (during, unreachable, unreachable),
+            (after, direct, direct),
+            (relayed, through_2, direct),
+            (end, direct, direct),
+        ] {
+            let expected = rows(&[
+                ("n1 | n1", 0.0),
+                ("n1 | n2", direct),
+                ("n1 | n3", between_1_and_3),
+                ("n2 | n1", direct),
+                ("n2 | n2", 0.0),
+                ("n2 | n3", between_2_and_3),
+                ("n3 | n1", between_1_and_3),
+                ("n3 | n2", between_2_and_3),
+                ("n3 | n3", 0.0),
+            ]);
+            assert_eq!(self.panel("Who reaches whom", 0, &["row", "column"], at), expected);
         }
-        assert!(waiting("Forward buffers: oldest", during, "n1 n2") < 1.0, "they are on one side");
+        let indirect = self.panel("Paths that are not direct", 0, &["node", "peer"], relayed);
+        assert_eq!(indirect, rows(&[("n1 | n3", 2.0), ("n3 | n1", 2.0)]));
+
+        let waiting = |title, at| self.panel(title, 0, &["peer"], at);
+        for peer in ["n1", "n2", "n3"] {
+            assert!(waiting("Messages that wait for a node", during)[peer] > 5.0, "{peer}");
+            assert!(waiting("Fullest forward buffer", during)[peer] > 50.0, "{peer}");
+            assert!(waiting("Oldest message in a forward buffer", during)[peer] > 4.0, "{peer}");
+        }
         for at in [before, after, end] {
-            let lags = self.panel("Lag, by node and origin", 0, &["node", "origin"], at);
-            assert_eq!(lags.len(), 6, "{lags:?}");
-            assert!(lags.values().all(|lag| *lag == 0.0), "{lags:?}");
+            assert_eq!(waiting("Oldest message in a forward buffer", at), rows(&[]));
+            assert_eq!(self.panel("Who lags", 0, &["lagging"], at), rows(&[]));
         }
-        let p50 = number("Propagation of a change", before);
+        let p50 = number("Round trip of a change of routes", before);
         assert!(p50 > 0.0 && p50 < 1.0, "{p50}");
         // Three publishers send up to 2 * 50 messages a second, and each message goes to two other nodes.
         let (received, delivered) = (number("Messages in", before), number("Messages out", before));
         assert!(received > 3.0 && received < 300.0, "{received}");
         assert!((delivered / received - 3.0).abs() < 1.0, "{delivered} of {received}");
-        assert_eq!(number("Messages lost between nodes", end), 0.0);
-        let dropped = self.panel("Forwards dropped", 0, &["reason"], during);
+        assert_eq!(number("Messages lost", end), 0.0);
+        let dropped = self.panel("Publishes dropped between nodes", 0, &["reason"], during);
         assert!(dropped["no_link"] > 0.0, "QoS 0 does not wait: {dropped:?}");
-        assert_eq!(dropped["overflow"] + dropped["age"], 0.0);
-        assert_eq!(self.nodes.len(), 3);
+        assert!(!dropped.contains_key("overflow") && !dropped.contains_key("age"), "{dropped:?}");
     }
 
     fn alerts_are_in_order(&self) {
@@ -263,7 +257,7 @@ impl View {
             .query("ALERTS{alertname=\"RumorMQMembersDisagree\", alertstate=\"pending\"}", during);
         let nodes: BTreeSet<&str> = pending.iter().map(|series| series.label("node")).collect();
         assert_eq!(nodes.len(), 3, "none sees all three: {pending:?}");
-        let others = "ALERTS{alertname!=\"RumorMQMembersDisagree\"}";
-        assert!(self.prometheus.query(others, during).is_empty(), "a short split is no more than that");
+        let others = "ALERTS{alertname!~\"RumorMQMembersDisagree|RumorMQPartitioned\"}";
+        assert!(self.prometheus.query(others, during).is_empty(), "a short partition is no more than that");
     }
 }

@@ -29,11 +29,11 @@ pub struct Prometheus {
     folder: PathBuf,
 }
 
-/// A series in a query's result: its labels, and its values with their times in seconds.
+/// A series in a query's result.
 #[derive(Clone, Debug)]
 pub struct Series {
-    pub labels: BTreeMap<String, String>,
-    pub values: Vec<(f64, f64)>,
+    labels: BTreeMap<String, String>,
+    value: f64,
 }
 
 impl Series {
@@ -41,9 +41,8 @@ impl Series {
         self.labels.get(name).map_or("", String::as_str)
     }
 
-    /// Returns the last value.
     pub fn value(&self) -> f64 {
-        self.values.last().expect("a value").1
+        self.value
     }
 }
 
@@ -82,7 +81,7 @@ impl Prometheus {
         let path = format!("/api/v1/query?time={at:.3}&query={}", encode(expression));
         let answer = self.get(&path)?;
         let result = answer["data"]["result"].as_array().cloned().unwrap_or_default();
-        Some(result.iter().map(|series| read(series, std::slice::from_ref(&series["value"]))).collect())
+        Some(result.iter().map(read).collect())
     }
 
     #[track_caller]
@@ -103,18 +102,6 @@ impl Prometheus {
             })
         });
         moment
-    }
-
-    /// Returns the values for each second.
-    pub fn range(&self, expression: &str, from: f64, to: f64) -> Vec<Series> {
-        let path =
-            format!("/api/v1/query_range?start={from:.3}&end={to:.3}&step=1&query={}", encode(expression));
-        let answer = self.get(&path).unwrap_or_else(|| panic!("no answer to {expression}:\n{}", self.log()));
-        let result = answer["data"]["result"].as_array().cloned().unwrap_or_default();
-        result
-            .iter()
-            .map(|series| read(series, series["values"].as_array().map_or(&[], Vec::as_slice)))
-            .collect()
     }
 
     /// Returns the alerts as Prometheus has read them.
@@ -145,18 +132,15 @@ impl Drop for Prometheus {
 }
 
 /// Returns the seconds since 1970.
-pub fn now() -> f64 {
+fn now() -> f64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or(Duration::ZERO).as_secs_f64()
 }
 
-fn read(series: &Value, values: &[Value]) -> Series {
+fn read(series: &Value) -> Series {
     let labels = series["metric"].as_object().into_iter().flatten();
     let labels = labels.map(|(name, value)| (name.clone(), value.as_str().unwrap_or_default().to_owned()));
-    let values = values.iter().map(|pair| {
-        let value = pair[1].as_str().and_then(|text| text.parse().ok());
-        (pair[0].as_f64().expect("a time"), value.expect("a number"))
-    });
-    Series { labels: labels.collect(), values: values.collect() }
+    let value = series["value"][1].as_str().and_then(|text| text.parse().ok());
+    Series { labels: labels.collect(), value: value.expect("a number") }
 }
 
 fn encode(text: &str) -> String {

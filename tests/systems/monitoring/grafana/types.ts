@@ -1,9 +1,17 @@
 // Grafana's types, for dashboards in JSON.
 
-import type { Dashboard, DataQuery, FieldConfig, Panel, VariableModel } from "@grafana/schema";
-import type * as Heatmap from "@grafana/schema/dist/esm/raw/composable/heatmap/panelcfg/x/HeatmapPanelCfg_types.gen.js";
+import type {
+  Dashboard,
+  DataQuery,
+  FieldConfig,
+  Panel,
+  RowPanel,
+  TableFieldOptions,
+  VariableModel,
+} from "@grafana/schema";
 import type * as Stat from "@grafana/schema/dist/esm/raw/composable/stat/panelcfg/x/StatPanelCfg_types.gen.js";
 import type * as Timeline from "@grafana/schema/dist/esm/raw/composable/statetimeline/panelcfg/x/StateTimelinePanelCfg_types.gen.js";
+import type * as Table from "@grafana/schema/dist/esm/raw/composable/table/panelcfg/x/TablePanelCfg_types.gen.js";
 import type * as TimeSeries from "@grafana/schema/dist/esm/raw/composable/timeseries/panelcfg/x/TimeSeriesPanelCfg_types.gen.js";
 
 /** A type as JSON has it: an enum is one of its texts, and Grafana fills in the keys that are missing. */
@@ -21,6 +29,7 @@ type Json<T> = unknown extends T
 interface PrometheusQuery extends DataQuery {
   expr: string;
   editorMode: "code" | "builder";
+  format: "table" | "time_series";
   instant: boolean;
   interval: string;
   range: boolean;
@@ -37,16 +46,19 @@ type PanelOf<Name, Options, Custom> = { type: Name } & Json<
   }
 >;
 
+type CheckedPanel =
+  | PanelOf<"stat", Stat.Options, Record<string, never>>
+  | PanelOf<"state-timeline", Timeline.Options, Timeline.FieldConfig>
+  | PanelOf<"table", Table.Options, TableFieldOptions>
+  | PanelOf<"timeseries", TimeSeries.Options, TimeSeries.FieldConfig>;
+
+type CheckedRow = { type: "row"; panels: CheckedPanel[] } & Json<Omit<RowPanel, "type" | "panels">>;
+
 /** A dashboard whose panels have the options of their kinds. */
 export type CheckedDashboard = Json<Omit<Dashboard, "panels" | "templating">> & {
   /** Grafana writes `definition` for its list of variables, but has no type for it. */
   templating: { list: Json<VariableModel & { definition: string }>[] };
-  panels: (
-    | PanelOf<"heatmap", Heatmap.Options, Heatmap.FieldConfig>
-    | PanelOf<"stat", Stat.Options, Record<string, never>>
-    | PanelOf<"state-timeline", Timeline.Options, Timeline.FieldConfig>
-    | PanelOf<"timeseries", TimeSeries.Options, TimeSeries.FieldConfig>
-  )[];
+  panels: (CheckedPanel | CheckedRow)[];
 };
 
 /** Each of these mistakes has to be found. */

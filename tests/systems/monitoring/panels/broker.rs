@@ -1,4 +1,5 @@
-use super::{Dashboard, Kind, LINES, Panel, STAT, query};
+use super::query::{events, query};
+use super::{Dashboard, GREY, Kind, LINES, LINES_BY_NAME, PURPLE, Panel, SAND, STAT, TEAL, WARNINGS};
 
 pub const DASHBOARD: Dashboard = Dashboard {
     name: "broker",
@@ -6,6 +7,8 @@ pub const DASHBOARD: Dashboard = Dashboard {
     description: "What clients do, and what it costs.",
     panels: PANELS,
 };
+
+const BY_QOS: &[(&str, &str)] = &[("0", "blue"), ("1", PURPLE), ("2", TEAL)];
 
 const PANELS: &[Panel] = &[
     Panel {
@@ -17,7 +20,7 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "Messages in",
-        unit: "ops",
+        unit: "mps",
         queries: &[query("sum(rate(rumormq_messages_received_total{@}[$__rate_interval]))", "")],
         shows: "Publishes from clients.",
         healthy: "the rate that your clients send.",
@@ -25,14 +28,14 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "Messages out",
-        unit: "ops",
+        unit: "mps",
         queries: &[query("sum(rate(rumormq_messages_delivered_total{@}[$__rate_interval]))", "")],
         shows: "Messages for subscribers.",
         healthy: "messages in, times their subscribers.",
         ..STAT
     },
     Panel {
-        title: "Dropped in 5 minutes",
+        title: "Dropped in 5 min",
         queries: &[query(
             "round(sum(increase(rumormq_messages_dropped_total{@, reason!~\"offline|expired\"}[5m])))",
             "",
@@ -51,17 +54,10 @@ const PANELS: &[Panel] = &[
         ..STAT
     },
     Panel {
-        title: "Retained messages",
+        title: "Retained",
         queries: &[query("max(rumormq_retained_messages{@})", "")],
         shows: "Retained messages. All nodes have all of them.",
         healthy: "below max_retained_messages.",
-        ..STAT
-    },
-    Panel {
-        title: "Bans",
-        queries: &[query("max(rumormq_bans{@})", "")],
-        shows: "Bans of clients, users and addresses. All nodes have all of them.",
-        healthy: "below max_bans.",
         ..STAT
     },
     Panel {
@@ -70,19 +66,18 @@ const PANELS: &[Panel] = &[
         queries: &[query("rumormq_connections{@}", "{{node}}")],
         shows: "Open client connections.",
         healthy: "as even as your load balancer makes it, without steps down.",
-        ..LINES
+        ..LINES_BY_NAME
     },
     Panel {
         title: "Connects",
-        kind: Kind::Stacked,
-        unit: "ops",
+        kind: Kind::Bars,
         queries: &[
-            query("sum by (result) (rate(rumormq_connect_total{@}[$__rate_interval]))", "{{result}}"),
-            query(
-                "sum by (result) (rate(rumormq_auth_total{@, result!~\"accepted.*\"}[$__rate_interval]))",
-                "denied: {{result}}",
-            ),
+            events("rumormq_connect_total{@}", "result", "{{result}}"),
+            events("rumormq_auth_total{@, result!~\"accepted.*\"}", "result", "denied: {{result}}"),
         ],
+        colors: &[("accepted", "blue")],
+        tint: "orange",
+        if_empty: "No client connected",
         shows: "Clients that connect, by result.",
         healthy: "accepted, and few. If there are always many, clients do not stay connected. Denied ones are wrong \
                  or guessed passwords.",
@@ -90,37 +85,34 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "Disconnects",
-        kind: Kind::Stacked,
-        unit: "ops",
-        queries: &[query(
-            "sum by (reason) (rate(rumormq_disconnects_total{@}[$__rate_interval]))",
-            "{{reason}}",
-        )],
+        kind: Kind::Bars,
+        queries: &[events("rumormq_disconnects_total{@}", "reason", "{{reason}}")],
+        colors: &[("by_client", "blue"), ("connection_closed", PURPLE), ("shutting_down", GREY)],
+        tint: "orange",
+        if_empty: "No client disconnected",
         shows: "Connections that end, by reason.",
         healthy: "by_client, and few. For other reasons, the node's log names the client, its address and what helps.",
         ..LINES
     },
     Panel {
         title: "Limits for broken and hostile clients",
-        kind: Kind::Stacked,
-        unit: "ops",
-        queries: &[query(
-            "sum by (limit) (rate(rumormq_limits_reached_total{@}[$__rate_interval]))",
-            "{{limit}}",
-        )],
+        queries: &[events("rumormq_limits_reached_total{@}", "limit", "{{limit}}")],
+        if_empty: "No client reached a limit",
         shows: "How often each limit has taken effect: connections that wait or are closed, clients that are read from more \
                slowly, and bans.",
-        healthy: "0, or few. The node's log names the client or its address.",
-        ..LINES
+        healthy: "empty, or few. The node's log names the client or its address.",
+        ..WARNINGS
     },
     Panel {
         title: "Messages received by QoS",
         kind: Kind::Stacked,
-        unit: "ops",
+        unit: "mps",
         queries: &[query(
-            "sum by (qos) (rate(rumormq_messages_received_total{@}[$__rate_interval]))",
+            "sum by (qos) (rate(rumormq_messages_received_total{@}[$__rate_interval])) > 0",
             "QoS {{qos}}",
         )],
+        colors: BY_QOS,
+        if_empty: "No client published",
         shows: "Publishes from clients.",
         healthy: "the rate that your clients send.",
         ..LINES
@@ -128,11 +120,13 @@ const PANELS: &[Panel] = &[
     Panel {
         title: "Messages delivered by QoS",
         kind: Kind::Stacked,
-        unit: "ops",
+        unit: "mps",
         queries: &[query(
-            "sum by (qos) (rate(rumormq_messages_delivered_total{@}[$__rate_interval]))",
+            "sum by (qos) (rate(rumormq_messages_delivered_total{@}[$__rate_interval])) > 0",
             "QoS {{qos}}",
         )],
+        colors: BY_QOS,
+        if_empty: "No message was delivered",
         shows: "Messages given to subscribers' sessions.",
         healthy: "follows the received messages.",
         ..LINES
@@ -142,14 +136,17 @@ const PANELS: &[Panel] = &[
         unit: "s",
         queries: &[
             query(
-                "histogram_quantile(0.5, sum by (le) (rate(rumormq_delivery_seconds_bucket{@}[$__rate_interval])))",
+                "histogram_quantile(0.5, sum by (le) (rate(rumormq_delivery_seconds_bucket{@}[$__rate_interval]))) >= 0",
                 "p50",
             ),
             query(
-                "histogram_quantile(0.99, sum by (le) (rate(rumormq_delivery_seconds_bucket{@}[$__rate_interval])))",
+                "histogram_quantile(0.99, sum by (le) (rate(rumormq_delivery_seconds_bucket{@}[$__rate_interval]))) >= 0",
                 "p99",
             ),
         ],
+        colors: &[("p99", PURPLE)],
+        axis_reaches: 0.001,
+        if_empty: "No message was delivered",
         shows: "Time from reading a publish to writing it to its subscribers' sockets, for a sample of the messages. \
                The time on the network between nodes is not included.",
         healthy: "p50 far below a millisecond. If p99 is high, subscribers do not read, or a node has too little CPU.",
@@ -157,93 +154,98 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "Messages dropped by reason",
-        kind: Kind::Stacked,
-        unit: "ops",
-        queries: &[query(
-            "sum by (reason) (rate(rumormq_messages_dropped_total{@}[$__rate_interval]))",
-            "{{reason}}",
-        )],
+        queries: &[events("rumormq_messages_dropped_total{@}", "reason", "{{reason}}")],
+        colors: &[("offline|expired", GREY)],
+        if_empty: "No message was dropped",
         shows: "Messages that were not delivered or not retained. docs/reference/limits.md has the limit behind each reason.",
-        healthy: "0, except for offline: these are QoS 0 messages for clients that are not connected.",
-        ..LINES
+        healthy: "empty, except for offline: these are QoS 0 messages for clients that are not connected.",
+        ..WARNINGS
     },
     Panel {
-        title: "Packets in by type",
-        unit: "ops",
+        title: "Packets from clients",
+        unit: "suffix:/s",
         queries: &[query(
-            "sum by (type) (rate(rumormq_packets_total{@, direction=\"in\"}[$__rate_interval]))",
+            "sum by (type) (rate(rumormq_packets_total{@, direction=\"in\"}[$__rate_interval])) > 0",
             "{{type}}",
         )],
+        colors: &[
+            ("puback|pubrec|pubrel|pubcomp", PURPLE),
+            ("subscribe", TEAL),
+            ("pingreq", GREY),
+            ("connect", SAND),
+            ("disconnect", "#9aa0ad"),
+            ("invalid", "orange"),
+        ],
+        if_empty: "No client sent a packet",
         shows: "MQTT packets read from clients.",
         healthy: "no invalid ones.",
         ..LINES
     },
     Panel {
-        title: "Packets out by type",
-        unit: "ops",
-        queries: &[query(
-            "sum by (type) (rate(rumormq_packets_total{@, direction=\"out\"}[$__rate_interval]))",
-            "{{type}}",
-        )],
-        shows: "MQTT packets given to clients' connections.",
-        healthy: "few disconnects.",
-        ..LINES
-    },
-    Panel {
-        title: "Bytes",
+        title: "Bytes exchanged with clients",
         unit: "Bps",
         queries: &[query(
-            "sum by (node, direction) (rate(rumormq_bytes_total{@}[$__rate_interval]))",
-            "{{node}} {{direction}}",
+            "sum by (direction) (rate(rumormq_bytes_total{@}[$__rate_interval]))",
+            "{{direction}}",
         )],
-        shows: "Bytes exchanged with clients.",
+        colors: &[("out", PURPLE)],
+        shows: "Bytes that the selected nodes read from clients and write to them.",
         healthy: "below the capacity of the network.",
         ..LINES
     },
     Panel {
         title: "Waiting for clients",
         queries: &[
-            query("sum by (node) (rumormq_queued_messages{@})", "{{node}}: queued"),
-            query("sum by (node) (rumormq_inflight{@})", "{{node}}: in flight"),
+            query("sum by (node) (rumormq_queued_messages{@}) > 0", "queued on {{node}}"),
+            query("sum(rumormq_inflight{@}) > 0", "in flight"),
         ],
+        if_empty: "No message waited for a client",
         shows: "Messages queued for clients that are offline or slow, and messages that were sent and not acknowledged.",
         healthy: "flat. If it grows without end, clients do not return to their sessions: see max_session_expiry.",
-        ..LINES
+        ..LINES_BY_NAME
     },
     Panel {
         title: "Sessions",
         kind: Kind::Stacked,
-        queries: &[query("sum by (state) (rumormq_sessions{@})", "{{state}}")],
+        queries: &[query("sum by (state) (rumormq_sessions{@}) > 0", "{{state}}")],
+        colors: &[("disconnected", PURPLE)],
+        if_empty: "There was no session",
         shows: "Sessions with and without a connected client.",
         healthy: "few disconnected ones, or as many as you expect.",
         ..LINES
     },
     Panel {
-        title: "Filters and groups",
+        title: "Filters, groups and bans",
         queries: &[
             query("max(rumormq_trie_filters{@})", "topic filters"),
-            query("max(rumormq_shared_groups{@})", "shared groups"),
-            query("sum(rumormq_shared_unconsumed{@})", "shared messages not acknowledged"),
+            query("max(rumormq_shared_groups{@}) > 0", "shared groups"),
+            query("sum(rumormq_shared_unconsumed{@}) > 0", "unacknowledged shared messages"),
+            query("max(rumormq_bans{@}) > 0", "bans"),
         ],
-        shows: "The filters and groups with which publishes are matched. Every node has all of them.",
-        healthy: "follows the subscriptions.",
+        colors: &[("groups", PURPLE), ("messages", TEAL), ("bans", SAND)],
+        shows: "The filters and groups with which publishes are matched, and the bans. Every node has all of them.",
+        healthy: "follows the subscriptions. Bans stay below max_bans.",
         ..LINES
     },
     Panel {
-        title: "Retained",
+        title: "Memory of retained messages",
         unit: "bytes",
         queries: &[query("rumormq_retained_bytes{@}", "{{node}}")],
         shows: "Memory of the retained messages.",
         healthy: "below max_retained_bytes, and the same on all nodes.",
-        ..LINES
+        ..LINES_BY_NAME
     },
     Panel {
         title: "CPU",
         unit: "percentunit",
-        queries: &[query("rate(process_cpu_seconds_total{@}[$__rate_interval])", "{{node}}")],
-        shows: "Cores that each node uses.",
+        // The counter has whole seconds, so its rate is a sawtooth. A fitted line is smooth, except across a restart.
+        queries: &[query(
+            "deriv(process_cpu_seconds_total{@}[3m]) and resets(process_cpu_seconds_total{@}[3m]) == 0",
+            "{{node}}",
+        )],
+        shows: "The share of one core that each node has used in the last three minutes.",
         healthy: "some reserve above the daily peak.",
-        ..LINES
+        ..LINES_BY_NAME
     },
     Panel {
         title: "Memory",
@@ -251,7 +253,7 @@ const PANELS: &[Panel] = &[
         queries: &[query("process_resident_memory_bytes{@}", "{{node}}")],
         shows: "Resident memory of each node.",
         healthy: "flat for a flat load.",
-        ..LINES
+        ..LINES_BY_NAME
     },
     Panel {
         title: "Open files",
@@ -260,17 +262,18 @@ const PANELS: &[Panel] = &[
         thresholds: &[(None, "green"), (Some(0.8), "orange")],
         shows: "Sockets and files, as a share of the system's limit.",
         healthy: "below 80 %. Raise LimitNOFILE before it is reached.",
-        ..LINES
+        ..LINES_BY_NAME
     },
     Panel {
         title: "Certificates",
         unit: "s",
         queries: &[query(
             "min by (node, setting) (rumormq_certificate_expiry_seconds{@})",
-            "{{node}} {{setting}}",
+            "{{setting}} on {{node}}",
         )],
+        if_empty: "No node uses a certificate",
         shows: "Time until the first certificate of each file in use ends. Nodes without TLS have none.",
         healthy: "above 14 days, and up again with each renewal.",
-        ..LINES
+        ..LINES_BY_NAME
     },
 ];

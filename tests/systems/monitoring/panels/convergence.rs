@@ -1,184 +1,173 @@
-use super::{Dashboard, Kind, LINES, NODES_UP, Panel, STAT, query};
+use super::matrix::{FULL_MATRIX, MATRIX};
+use super::query::{CLUSTER, built, events, highest_in_step, query, with_display_name};
+use super::{Dashboard, Kind, LINES, LINES_BY_NAME, PURPLE, Panel, TEAL, label, number, state};
 
 pub const DASHBOARD: Dashboard = Dashboard {
     name: "convergence",
     title: "Convergence",
-    description: "Whether all nodes know the same, how long they take to, and what waits meanwhile.",
+    description: "Whether the cluster has converged, which nodes are unreachable or lag, and how long converging took.",
     panels: PANELS,
 };
 
 const PANELS: &[Panel] = &[
+    state::STATE,
+    state::FOR_HOW_LONG,
+    state::LAST_CONVERGENCE,
+    state::UNREACHABLE,
     Panel {
-        title: "Converged?",
-        queries: &[query("min(up{@, job=\"rumormq\"} == 0) or min(rumormq_converged{@})", "")],
-        values: &[(0, "no", "red"), (1, "yes", "green")],
-        thresholds: &[(None, "red"), (Some(1.0), "green")],
-        shows: "Whether every node answers, and has applied everything that it knows of its live members. A node cannot \
-               know what happens on the other side of a partition: see the distinct set hashes for that.",
-        healthy: "yes, except for moments after a node joins or a partition heals.",
-        ..STAT
-    },
-    Panel {
-        title: "For how long",
-        unit: "s",
-        queries: &[query("min(up{@, job=\"rumormq\"} == 0) or min(rumormq_converged_seconds{@})", "")],
-        thresholds: &[(None, "orange"), (Some(10.0), "green")],
-        shows: "How long that has been the case on all nodes. Nodes check it ten times a second, so this also shows \
-               states that end before Prometheus asks again.",
-        healthy: "grows. It starts again when a node joins or a partition heals, and sometimes if subscriptions change all \
-                 the time.",
-        ..STAT
-    },
-    Panel {
-        title: "Distinct set hashes",
-        queries: &[query(
-            "max(count by (site) (count_values by (site) (\"hash\", rumormq_route_set_hash{@} + on (cluster, node) group_left (site) 0 * rumormq_site_members))) unless on () up{@, job=\"rumormq\"} == 0",
-            "",
-        )],
-        thresholds: &[(None, "green"), (Some(2.0), "red")],
-        shows: "How many different route tables the nodes have, compared by hash. It is not known while a node does \
-               not answer.",
-        healthy: "1. In a partition, there is one for each side. While changes are on their way, there are more for a \
-                 moment.",
-        ..STAT
-    },
-    Panel {
-        title: "Live members, fewest and most",
-        queries: &[
-            query("min(sum by (node) (rumormq_members{@, state=~\"alive|suspect\"}))", "fewest"),
-            query("max(sum by (node) (rumormq_members{@, state=~\"alive|suspect\"}))", "most"),
-            query("count(rumormq_incarnation{@})", "scraped"),
-            query("count(up{@, job=\"rumormq\"})", "expected"),
-        ],
+        title: "Firing alerts",
+        kind: Kind::Table {
+            columns: &[
+                label("alertname", "Alert").width(240),
+                label("about", "About"),
+                label("severity", "Severity").width(85).colored(),
+            ],
+            sort_by: "rank",
+            descending: false,
+        },
         width: 8,
-        shows: "How many live members the nodes see, how many nodes answer Prometheus, and how many should.",
-        healthy: "all four are equal.",
-        ..STAT
-    },
-    Panel {
-        title: "Diverged",
-        queries: &[query("sum(rumormq_divergence_detected_total{@})", "")],
-        thresholds: &[(None, "green"), (Some(1.0), "red")],
-        shows: "Replicas of a node's routes with the right version and wrong contents, since the nodes started.",
-        healthy: "always 0. The replica is repaired automatically, but please report it.",
-        ..STAT
-    },
-    NODES_UP,
-    Panel {
-        title: "Lag, by node and origin",
-        kind: Kind::Heatmap { max: 30 },
-        unit: "s",
-        height: 9,
-        queries: &[query("max by (node, origin) (rumormq_route_lag_seconds{@})", "{{node}} of {{origin}}")],
-        shows: "How long each node has known that another node has newer routes. Dead nodes have no row, because \
-               nothing can be known of them.",
-        healthy: "0 everywhere, with short spots when a partition heals. If a spot stays, a node cannot fetch the routes.",
+        height: 7,
+        queries: &[built(firing_alerts, "")],
+        values: &[("critical", "critical", "red"), ("warning", "warning", "orange")],
+        if_empty: "No alert is firing",
+        shows: "The alerts of `rumormq.rules.yml` that fire, if Prometheus has loaded that file.",
+        healthy: "empty. Each alert has an entry in docs/guides/troubleshooting.md.",
         ..LINES
     },
+    state::STATE_OVER_TIME,
     Panel {
-        title: "Links",
-        kind: Kind::States,
-        height: 9,
-        queries: &[query(
-            "max by (node, peer) (2 * rumormq_link_up{@} + rumormq_link_relayed{@})",
-            "{{node}} to {{peer}}",
+        title: "Sides",
+        kind: Kind::Table {
+            columns: &[label("side", "These nodes"), label("unreachable", "cannot reach").colored()],
+            sort_by: "Value",
+            descending: false,
+        },
+        width: 16,
+        height: 5,
+        queries: &[built(|| format!("max by (side, unreachable) (rumormq_partition_info{{{CLUSTER}}})"), "")],
+        thresholds: &[(None, "red")],
+        if_empty: "No node reports a partition",
+        shows: "The sides of a partition, the largest first. A side is listed if one of its nodes answers Prometheus.",
+        healthy: "empty.",
+        ..LINES
+    },
+    state::RECENT_CONVERGENCES,
+    MATRIX,
+    Panel {
+        title: "Who lags",
+        kind: Kind::Table {
+            columns: &[
+                label("lagging_name", "Node"),
+                number("changes", "Lacks", "short").width(70),
+                label("table", "In table").width(90),
+                label("origin_name", "Of"),
+                number("Value", "For", "s").width(90).colored(),
+            ],
+            sort_by: "Value",
+            descending: true,
+        },
+        width: 8,
+        height: 7,
+        queries: &[built(lags, "{{lagging}} {{origin}}")],
+        thresholds: &[(None, "orange")],
+        if_empty: "No node reports a lag",
+        shows: "The nodes that lack overdue changes of another node: how many, in which table, and for how long.",
+        healthy: "empty, except after a join or a heal. If a row stays, the link between the two nodes is broken or slow.",
+        ..LINES
+    },
+    state::MISSING_NODES,
+    Panel {
+        title: "Overdue changes",
+        queries: &[built(overdue_changes, "{{table}} on {{lagging}}")],
+        if_empty: "No change was overdue",
+        shows: "The overdue changes that each node lacked, by table.",
+        healthy: "empty, or falling to 0 after a join or a heal.",
+        ..LINES_BY_NAME
+    },
+    Panel {
+        title: "Messages that wait for a node",
+        queries: &[built(
+            || {
+                let [count, age] = ["unacked", "oldest_seconds"]
+                    .map(|it| highest_in_step(&format!("rumormq_forward_{it}{{@}}")));
+                format!("sum by (peer) ({count} and {age} > 1)")
+            },
+            "for {{peer}}",
         )],
-        values: &[(0, "none", "red"), (1, "relayed", "blue"), (2, "direct", "green")],
-        shows: "How each node reaches every other one: over a link, through other nodes, or not at all.",
-        healthy: "direct or relayed. *Mesh* has the paths.",
-        ..LINES
+        if_empty: "No message waited longer than a second",
+        shows: "QoS 1 and 2 publishes that a node has not confirmed, once the oldest has waited for a second. *Cluster* has \
+               their bytes and their age.",
+        healthy: "empty. It grows while a node is unreachable, and falls after the heal.",
+        ..LINES_BY_NAME
     },
     Panel {
-        title: "Propagation of a change",
+        title: "Round trip of a change of routes",
         unit: "s",
         queries: &[
             query(
-                "histogram_quantile(0.5, sum by (le) (rate(rumormq_propagation_seconds_bucket{@}[$__rate_interval])))",
+                "histogram_quantile(0.5, sum by (le) (rate(rumormq_propagation_seconds_bucket{@}[$__rate_interval]))) >= 0",
                 "p50",
             ),
             query(
-                "histogram_quantile(0.99, sum by (le) (rate(rumormq_propagation_seconds_bucket{@}[$__rate_interval])))",
+                "histogram_quantile(0.99, sum by (le) (rate(rumormq_propagation_seconds_bucket{@}[$__rate_interval]))) >= 0",
                 "p99",
             ),
         ],
-        shows: "Time from a change of a node's routes to the last linked peer's acknowledgement, on the clock of \
-               that node. Empty if nothing changes.",
+        colors: &[("p99", PURPLE)],
+        axis_reaches: 0.001,
+        if_empty: "No route changed",
+        shows: "Time from a change of a node's routes to the last linked peer's acknowledgement. Unreachable nodes do not \
+               count: *Recent convergences* has the time that they took.",
         healthy: "a few network round trips: milliseconds within a data centre.",
         ..LINES
     },
     Panel {
-        title: "Members as seen by each node",
+        title: "Repairs",
+        kind: Kind::Bars,
+        width: 24,
+        height: 6,
         queries: &[
-            query("rumormq_members{@, state=\"alive\"}", "{{node}}: alive"),
-            query("rumormq_members{@, state=~\"suspect|dead\"} > 0", "{{node}}: {{state}}"),
+            events("rumormq_repair_total{@}", "kind", "{{kind}} fetched"),
+            events("rumormq_retained_corrections_total{@}", "", "retained message sent again"),
+            events("rumormq_divergence_detected_total{@}", "", "wrong replica replaced"),
         ],
-        shows: "How many members each node considers alive, including itself, and how many suspect or dead.",
-        healthy: "one line, at the number of nodes. In a partition, there is one line for each side.",
+        colors: &[("snapshot fetched", PURPLE), ("sent again", TEAL), ("replaced", "red")],
+        if_empty: "Nothing needed a repair",
+        shows: "Fetches of changes that had not arrived by themselves, retained messages that subscribers had missed, and \
+               replicas with the right version and wrong contents.",
+        healthy: "a few after a join or a heal. If they do not end, the network loses many packets. Please report a wrong \
+                 replica.",
         ..LINES
     },
     Panel {
-        title: "Repairs by kind",
-        kind: Kind::Stacked,
-        unit: "ops",
-        queries: &[query(
-            "sum by (kind, source) (rate(rumormq_repair_total{@}[$__rate_interval]))",
-            "{{kind}} from {{source}}",
-        )],
-        shows: "Data that was fetched because it had not arrived by itself: the missed changes (range), or a bitmap \
-               of the remaining elements if removals are not remembered any more (snapshot). It comes from its \
-               origin or from a peer.",
-        healthy: "0, with a short peak when a node joins or a partition heals. If it does not end, the network loses many \
-                 packets.",
+        title: "The matrix at full size, for up to 30 nodes",
+        kind: Kind::Fold,
+        width: 24,
+        height: 1,
         ..LINES
     },
-    Panel {
-        title: "Changes sent and applied",
-        unit: "ops",
-        queries: &[
-            query("sum(rate(rumormq_delta_sent_total{@}[$__rate_interval]))", "sent"),
-            query("sum(rate(rumormq_delta_applied_total{@}[$__rate_interval]))", "applied"),
-            query("sum(rate(rumormq_delta_duplicate_total{@}[$__rate_interval]))", "known already"),
-            query("sum(rate(rumormq_delta_gap_total{@}[$__rate_interval]))", "too early"),
-        ],
-        shows: "Deltas between nodes.",
-        healthy: "applied follows sent. Known already and too early are rare.",
-        ..LINES
-    },
-    Panel {
-        title: "Retained corrections",
-        kind: Kind::Stacked,
-        unit: "ops",
-        queries: &[query(
-            "sum by (node) (rate(rumormq_retained_corrections_total{@}[$__rate_interval]))",
-            "{{node}}",
-        )],
-        shows: "Retained values that were sent again to subscribers after a partition.",
-        healthy: "0, with a short peak when a partition heals.",
-        ..LINES
-    },
-    Panel {
-        title: "Forward buffers: messages",
-        queries: &[query("rumormq_forward_unacked{@}", "{{node}} for {{peer}}")],
-        shows: "QoS 1 and 2 publishes that another node has not confirmed yet.",
-        healthy: "close to 0, for messages on their way. It grows while a node cannot be reached, and shrinks \
-                 afterwards.",
-        ..LINES
-    },
-    Panel {
-        title: "Forward buffers: bytes",
-        unit: "bytes",
-        queries: &[query("rumormq_forward_unacked_bytes{@}", "{{node}} for {{peer}}")],
-        shows: "Bytes of these messages. Each node keeps at most forward_buffer_bytes for each other node.",
-        healthy: "close to 0, and during an outage far below the limit.",
-        ..LINES
-    },
-    Panel {
-        title: "Forward buffers: oldest",
-        unit: "s",
-        queries: &[query("rumormq_forward_oldest_seconds{@}", "{{node}} for {{peer}}")],
-        shows: "Age of the oldest of these messages.",
-        healthy: "below a second. During an outage it grows by a second each second. At forward_buffer_age, messages \
-                 are dropped.",
-        ..LINES
-    },
+    FULL_MATRIX,
 ];
+
+fn firing_alerts() -> String {
+    let firing = format!(r#"ALERTS{{{CLUSTER}, alertstate="firing", alertname=~"RumorMQ.*"}}"#);
+    let named = with_display_name(&firing, "node");
+    let about = format!(r#"label_join({named}, "about", " ", "node_name", "site", "sink", "edge", "queue")"#);
+    // Critical alerts come first, and among them those of the whole cluster.
+    format!(
+        r#"label_join(group by (alertname, severity, about) ({about}), "rank", " ", "severity", "about")"#
+    )
+}
+
+/// Returns the age of each lag, with its number of changes as a label. Both of its nodes may report it.
+fn lags() -> String {
+    let each = "(lagging, origin, table)";
+    let [seconds, changes] =
+        ["seconds", "changes"].map(|unit| format!("max by {each} (rumormq_table_lag_{unit}{{{CLUSTER}}})"));
+    format!(r#"{seconds} * on {each} group_left (changes) count_values by {each} ("changes", {changes})"#)
+}
+
+fn overdue_changes() -> String {
+    let changes = highest_in_step(&format!(r#"rumormq_table_lag_changes{{{CLUSTER}, lagging=~"$node"}}"#));
+    format!("sum by (lagging, table) (max by (lagging, origin, table) ({changes}))")
+}

@@ -1,4 +1,8 @@
-use super::{Dashboard, Kind, LINES, NODES_UP, Panel, STAT, query};
+use super::query::{built, events, highest_in_step, or_placeholder, query};
+use super::{
+    Dashboard, GREY, Kind, LINES, LINES_BY_NAME, PURPLE, Panel, SAND, STAT, TEAL, ZERO_OR_ORANGE,
+    ZERO_OR_RED, label, number, state,
+};
 
 pub const DASHBOARD: Dashboard = Dashboard {
     name: "mesh",
@@ -7,97 +11,136 @@ pub const DASHBOARD: Dashboard = Dashboard {
     panels: PANELS,
 };
 
+const NO_LINKS: &str = "no links";
+
 const PANELS: &[Panel] = &[
+    state::STATE,
+    state::UNREACHABLE,
     Panel {
-        title: "Missing paths",
-        width: 6,
+        title: "Live, but no path",
         queries: &[query("sum(rumormq_path_hops{@} == bool 0)", "")],
-        thresholds: &[(None, "green"), (Some(1.0), "red")],
-        shows: "Live members to which a node has no path, summed over the nodes.",
+        thresholds: ZERO_OR_RED,
+        if_empty: NO_LINKS,
+        shows: "Live members to which a node has no path, summed over the nodes. Unreachable members do not count.",
         healthy: "0, except for some seconds when a node starts or fails.",
         ..STAT
     },
     Panel {
         title: "Longest path",
-        width: 6,
         queries: &[query("max(rumormq_path_hops{@})", "")],
+        if_empty: NO_LINKS,
         shows: "The most links that a message crosses.",
         healthy: "1 in a LAN, and more where nodes reach only their neighbours.",
         ..STAT
     },
     Panel {
         title: "Highest loss",
-        width: 6,
         unit: "percentunit",
         queries: &[query("max(rumormq_link_loss_ratio{@})", "")],
         thresholds: &[(None, "green"), (Some(0.1), "orange")],
+        if_empty: NO_LINKS,
         shows: "The share of lost packets on the worst link.",
         healthy: "near 0. Loss costs time, and no messages.",
         ..STAT
     },
     Panel {
         title: "Silent links",
-        width: 6,
         queries: &[query("sum(rumormq_link_silent{@})", "")],
-        thresholds: &[(None, "green"), (Some(1.0), "orange")],
+        thresholds: ZERO_OR_ORANGE,
+        if_empty: NO_LINKS,
         shows: "Ends of links that are open, but whose pings get no answer.",
         healthy: "0, except for some seconds after a link breaks.",
         ..STAT
     },
-    NODES_UP,
     Panel {
-        title: "Transport of each link",
-        kind: Kind::States,
+        title: "Slowest links",
+        kind: Kind::Table {
+            columns: &[
+                label("node_name", "From"),
+                label("peer_name", "To"),
+                label("transport", "Transport").width(110),
+                number("Value", "Round trip", "s").width(110),
+            ],
+            sort_by: "Value",
+            descending: true,
+        },
         queries: &[query(
-            "max by (node, peer) (rumormq_link_transport{@, transport=\"tcp\"} or 2 * rumormq_link_transport{@, transport=\"quic\"})",
-            "{{node}} to {{peer}}",
+            "topk(20, max by (node, peer) (rumormq_link_rtt_seconds{@}) \
+             * on (node, peer) group_right () max by (node, peer, transport) (rumormq_link_transport{@}))",
+            "{{node}} {{peer}}",
         )],
-        values: &[(1, "TCP", "green"), (2, "QUIC", "blue")],
-        shows: "The transport under each link. A gap is a time without the link.",
-        healthy: "TCP on a clean network, and QUIC where packets are lost.",
+        values: &[("tcp", "TCP", "text"), ("quic", "QUIC", "text")],
+        if_empty: "No link is open",
+        shows: "The twenty links with the longest round trip.",
+        healthy: "the round trip of the network. TCP on a clean network, and QUIC where packets are lost.",
         ..LINES
     },
     Panel {
-        title: "Loss on each link",
-        unit: "percentunit",
-        queries: &[query("rumormq_link_loss_ratio{@}", "{{node}} to {{peer}}")],
-        shows: "The share of the packets that a node has sent lately that were lost.",
-        healthy: "near 0. If one link stands out, check its cable or radio.",
+        title: "Paths that are not direct",
+        kind: Kind::Table {
+            columns: &[
+                label("node_name", "From"),
+                label("peer_name", "To"),
+                number("Value", "Links", "short").width(110).colored(),
+            ],
+            sort_by: "_order",
+            descending: false,
+        },
+        queries: &[query("max by (node, peer) (rumormq_path_hops{@}) != 1", "{{node}} {{peer}}")],
+        values: &[("0", "no path", "red")],
+        if_empty: "No path to a live member leads through another node",
+        shows: "The live members that a node reaches through other nodes, with the number of links on the path.",
+        healthy: "empty in a LAN. Elsewhere steady, and never without a path.",
         ..LINES
     },
     Panel {
-        title: "Round trip of each link",
+        title: "Slowest path to each node",
         unit: "s",
-        queries: &[query("rumormq_link_rtt_seconds{@}", "{{node}} to {{peer}}")],
-        shows: "The round trip between neighbours.",
-        healthy: "that of the network.",
-        ..LINES
-    },
-    Panel {
-        title: "Round trip of each path",
-        unit: "s",
-        queries: &[query("rumormq_path_rtt_seconds{@}", "{{node}} to {{peer}}")],
-        shows: "The round trip to each live member, over all links of its path.",
+        queries: &[query("max by (peer) (rumormq_path_rtt_seconds{@})", "{{peer}}")],
+        axis_reaches: 0.001,
+        if_empty: "No link was open",
+        shows: "The longest round trip from any node to each live member, over all links of the path.",
         healthy: "level.",
+        ..LINES_BY_NAME
+    },
+    Panel {
+        title: "Lossy links",
+        unit: "percentunit",
+        queries: &[query("topk(10, rumormq_link_loss_ratio{@} > 0.01)", "{{node}} to {{peer}}")],
+        if_empty: "No link lost more than 1 % of its packets",
+        shows: "The share of its recent packets that each of the ten worst links has lost.",
+        healthy: "empty. If one link stands out, check its cable or radio.",
+        ..LINES_BY_NAME
+    },
+    Panel {
+        title: "Links by transport",
+        kind: Kind::Stacked,
+        queries: &[query("count by (transport) (rumormq_link_transport{@}) / 2", "{{transport}}")],
+        colors: &[("quic", PURPLE)],
+        if_empty: "No link was open",
+        shows: "The open links. Each end that answers Prometheus counts as half a link.",
+        healthy: "level. Links change to QUIC where packets are lost.",
         ..LINES
     },
     Panel {
-        title: "Hops of each path",
-        kind: Kind::States,
-        width: 24,
-        queries: &[query("max by (node, peer) (rumormq_path_hops{@})", "{{node}} to {{peer}}")],
-        values: &[(0, "no path", "red"), (1, "direct", "green")],
-        shows: "The number of links between a node and each live member. Paths through other nodes are blue.",
-        healthy: "steady, and never without a path.",
-        ..LINES
+        title: "Changes of paths",
+        kind: Kind::Bars,
+        queries: &[events("rumormq_path_changes_total{@}", "node", "{{node}}")],
+        if_empty: "No path changed",
+        shows: "How often a node has taken another path to a member.",
+        healthy: "empty, except when links break and return.",
+        ..LINES_BY_NAME
     },
     Panel {
         title: "Bytes between nodes, by purpose",
+        kind: Kind::Stacked,
         unit: "Bps",
         queries: &[query(
-            "sum by (purpose) (rate(rumormq_cluster_sent_bytes_total{@}[$__rate_interval]))",
+            "sum by (purpose) (rate(rumormq_cluster_sent_bytes_total{@}[$__rate_interval])) > 0",
             "{{purpose}}",
         )],
+        colors: &[("replicas", PURPLE), ("membership", TEAL), ("repair", SAND), ("queries", GREY)],
+        if_empty: "No node sent anything to another node",
         shows: "The bytes that nodes send to each other, without packet headers and retransmissions.",
         healthy: "mostly messages and replicas under load, and well below the network's rate.",
         ..LINES
@@ -105,26 +148,17 @@ const PANELS: &[Panel] = &[
     Panel {
         title: "The network is the bottleneck",
         kind: Kind::States,
-        queries: &[query("rumormq_network_bottleneck{@}", "{{node}}")],
-        values: &[(0, "no", "green"), (1, "yes", "orange")],
-        shows: "Whether a node's messages wait because the network within its site is full.",
-        healthy: "no, except after a burst or a partition.",
-        ..LINES
-    },
-    Panel {
-        title: "Changes of paths",
-        unit: "ops",
-        queries: &[query("rate(rumormq_path_changes_total{@}[$__rate_interval])", "{{node}}")],
-        shows: "How often a node has taken another path to a member.",
-        healthy: "0, except when links break and return.",
-        ..LINES
-    },
-    Panel {
-        title: "QUIC datagrams dropped",
-        unit: "ops",
-        queries: &[query("rate(rumormq_quic_datagrams_dropped_total{@}[$__rate_interval])", "{{node}}")],
-        shows: "Datagrams that belong to no connection, and handshakes that have failed.",
-        healthy: "0, and a few after a restart. A steady rate comes from a stranger, or from a node with another cookie.",
+        queries: &[built(
+            || {
+                let waiting =
+                    format!("max by (node) ({}) == 1", highest_in_step("rumormq_network_bottleneck{@}"));
+                or_placeholder(&waiting, "node", "all nodes")
+            },
+            "{{node}}",
+        )],
+        values: &[("-1", "no message waits", "green"), ("1", "messages wait", "orange")],
+        shows: "The nodes whose messages waited because the network within their site was full.",
+        healthy: "no message waits, except after a burst or a partition.",
         ..LINES
     },
 ];
