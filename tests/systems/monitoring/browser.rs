@@ -82,6 +82,12 @@ impl Browser {
         });
     }
 
+    /// Gives the page this width in pixels.
+    pub fn set_width(&mut self, width: u32) {
+        let metrics = json!({"width": width, "height": 900, "deviceScaleFactor": 1, "mobile": false});
+        self.call("Emulation.setDeviceMetricsOverride", metrics);
+    }
+
     /// Returns the value of this expression in the page.
     pub fn evaluate(&mut self, expression: &str) -> Value {
         let parameters = json!({"expression": expression, "returnByValue": true, "awaitPromise": true});

@@ -1,5 +1,6 @@
 //! Uses the console in a browser, and compares it with the answers of the API.
 
+mod convergence;
 mod histories;
 mod queues;
 mod rules;
@@ -94,10 +95,7 @@ impl Browser {
                 "Emulation.setEmulatedMedia",
                 json!({"features": [{"name": "prefers-color-scheme", "value": scheme}]}),
             );
-            self.call(
-                "Emulation.setDeviceMetricsOverride",
-                json!({"width": width, "height": 900, "deviceScaleFactor": 1, "mobile": false}),
-            );
+            self.set_width(width);
             self.awaits(&format!("document.documentElement.scrollWidth <= {width} && !document.getAnimations().some(it => it instanceof CSSTransition)"));
             assert_eq!(self.evaluate(SERIOUS), json!([]), "{scheme}");
         }
@@ -129,9 +127,12 @@ fn follow_a_cut(name: &str, sites: [&str; 3], during: impl FnOnce(&mut Browser))
     processes::awaits("the route is there", PATIENCE, || !nodes[0].matches("kept/x").is_empty());
     let mut browser = Browser::on(name, &nodes[0]);
     browser.agrees_with(&nodes[0], "All is well: 3 nodes");
+    browser.shows_state(&nodes[0], "converged", "good");
 
     hosts[2].isolate();
-    browser.agrees_with(&nodes[0], "cannot be reached");
+    browser.agrees_with(&nodes[0], "unreachable");
+    browser.shows_state(&nodes[0], "partitioned", "bad");
+    browser.awaits("document.querySelectorAll('td.pair.unreachable').length === 4");
     let mut publisher = nodes[0].beside(|| Client::connect(nodes[0].mqtt_addr(), connect("publisher")));
     (1..=5).for_each(|id| publisher.publishes(publish(id, Q1, "kept/x", "for later")));
     browser.awaits("document.querySelector('.island.away')?.textContent.includes('5 messages wait')");
@@ -142,6 +143,8 @@ fn follow_a_cut(name: &str, sites: [&str; 3], during: impl FnOnce(&mut Browser))
     browser.click("Cluster");
     browser.agrees_with(&nodes[0], "All is well: 3 nodes");
     browser.awaits("document.querySelector('.island.away, .island.behind') === null");
+    browser.shows_state(&nodes[0], "converged", "good");
+    browser.shows("the heal of a partition of");
     assert_eq!(browser.complaints, [""; 0]);
 }
 
@@ -176,7 +179,8 @@ fn the_console_draws_a_chain_with_its_lossy_link() {
          .map(it => it.closest('a').dataset.name[0]).join(''))",
     );
     hosts[3].lose(0.2);
-    browser.awaits("document.querySelector('.edge.quic.lossy text')?.textContent.includes('%')");
+    browser.awaits("document.querySelector('.edge.quic.lossy') !== null");
+    browser.awaits("document.querySelector('.link-label')?.textContent.includes('%')");
     browser.is_accessible();
     assert_eq!(browser.complaints, [""; 0]);
 }
@@ -184,7 +188,7 @@ fn the_console_draws_a_chain_with_its_lossy_link() {
 #[test]
 #[ignore = "slow"]
 fn the_console_follows_a_cut_between_two_sites() {
-    follow_a_cut("sites", ["land", "land", "ship"], |browser| browser.shows("Site ship cannot be reached"));
+    follow_a_cut("sites", ["land", "land", "ship"], |browser| browser.shows("Site ship is unreachable"));
 }
 
 #[test]
@@ -317,10 +321,10 @@ fn a_guest_sees_and_a_token_changes() {
     browser.click("Disconnect");
     assert!(matches!(client.frame().expect("a packet").packet(), Packet::Disconnect(_)));
     node.terminate();
-    browser.shows("The node does not answer.");
+    browser.shows("The console's node is unreachable.");
 }
 
-/// Gives the page a node with a generated name, and a loss report. Clearing the report misses that node.
+/// Gives the page two nodes with generated names on hosts of one name, and a loss report. Clearing it misses one of them.
 const LOSS: &str = "{
     const real = fetch, node = 'n7bdc8407@raspberrypi';
     let findings = [{critical: true, subject: 'losses', text: 'Lost', advice: '', help: '#a-loss-is-reported'}];
@@ -333,6 +337,7 @@ const LOSS: &str = "{
         if (!to.includes('overview')) return answer;
         const view = await answer.json();
         view.nodes.push({...view.nodes[0], name: node, address: '192.0.2.7:7946'});
+        view.nodes.push({...view.nodes[0], name: 'n0c41d9e2@raspberrypi', address: '192.0.2.8:7946'});
         return Response.json({...view, findings});
     };
 }";

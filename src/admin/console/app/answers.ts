@@ -58,6 +58,19 @@ export interface Path {
   rtt_ms: number;
 }
 
+export interface Convergence {
+  state: "converged" | "catching up" | "partitioned";
+  seconds: number;
+  since_ms: number;
+  unreachable: string[];
+  stopped: string[];
+  unanswered: string[];
+  /** The overdue changes, the oldest first. */
+  lags: { node: string; origin: string; table: string; changes: number; seconds: number }[];
+  /** The newest first. */
+  recent: { cause: "heal" | "join" | "change"; ended_ms: number; seconds: number; partitioned_seconds: number }[];
+}
+
 export interface Report {
   stats: Stats;
   processor_seconds: number | null;
@@ -68,6 +81,9 @@ export interface Report {
   paths: Path[];
   without_path: string[];
   changes: number;
+  /** The node's own view; null if it runs the previous release. */
+  convergence: Convergence | null;
+  unconfirmed_changes?: Record<string, number>;
   copy: string | null;
   sites: Site[];
   budget_used: number;
@@ -106,6 +122,7 @@ export interface Overview {
   cluster: string;
   summary: string;
   findings: Finding[];
+  convergence: Convergence;
   nodes: Member[];
   differences: { setting: string; values: [string, string[]][] }[];
 }
@@ -118,7 +135,6 @@ export type Sample = [
   lost: number,
   clients: number,
   waiting: number,
-  propagation: number | null,
 ];
 
 export interface ClusterEvent {

@@ -29,13 +29,13 @@ async function send(method: string, to: string, body?: unknown, signal?: AbortSi
   if (token.get()) headers.Authorization = `Bearer ${token.get()}`;
   const request = { method, headers, body: JSON.stringify(body), signal: signal ?? AbortSignal.timeout(30_000) };
   const response = await fetch(`api/v1/${to}`, request).catch(() => {
-    throw new Refusal(0, "The node does not answer.");
+    throw new Refusal(0, "The console's node is unreachable.");
   });
   if (response.ok) return response;
   // An answer without the node's sentence is that of a proxy.
   const answer = await response.json().catch(() => undefined);
   if (answer?.error) throw new Refusal(response.status, answer.error);
-  if (response.status >= 502) throw new Refusal(0, "The node does not answer its proxy.");
+  if (response.status >= 502) throw new Refusal(0, "The console's node is unreachable from its proxy.");
   throw new Refusal(response.status, `A proxy refuses this with status ${response.status}.`);
 }
 

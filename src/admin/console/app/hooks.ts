@@ -58,6 +58,16 @@ export function useSettled<T>(value: T): T {
   return settled;
 }
 
+/** Returns whether a value has stayed the same for this long. */
+export function useIsOlderThan(ms: number, value: unknown): boolean {
+  const [old, setOld] = useState<{ value: unknown }>();
+  useEffect(() => {
+    const timer = setTimeout(() => setOld({ value }), ms);
+    return () => clearTimeout(timer);
+  }, [value]);
+  return old !== undefined && old.value === value;
+}
+
 /** Like `useState`, for a value that stays in this tab across pages and reloads. It is null until it is set. */
 export function useKept<T>(name: string): [T | null, (value: T | null) => void] {
   // A proxy may serve the consoles of several clusters, each below its path.

@@ -3,13 +3,13 @@
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Member, Overview, Report, Rights } from "./answers";
-import { sum } from "./format";
+import { shortName, sum } from "./format";
 
 /** The rates of a node, each in a second. */
 export interface Rates {
   received: number;
   delivered: number;
-  /** Publishes by the node to which they go. */
+  /** Publishes by the node to which they go, if both reports have that node. */
   sent: Map<string, number>;
   /** Bytes in both directions by the site at the other end. */
   lines: Map<string, number>;
@@ -17,6 +17,8 @@ export interface Rates {
   filling: number;
   /** The processors that it keeps busy. */
   processors: number;
+  /** The changes of routes between the two reports: a count, not a rate. */
+  newChanges: number;
 }
 
 export interface Live {
@@ -24,15 +26,35 @@ export interface Live {
   rates: Map<string, Rates>;
 }
 
-export const LiveContext = createContext<(Live & { rights: Rights }) | null>(null);
+interface Shared extends Live {
+  rights: Rights;
+  /** Whether the console's node still answers, so that the overview describes the present. */
+  isCurrent: boolean;
+}
 
-export function useLive(): Live & { rights: Rights } {
+export const LiveContext = createContext<Shared | null>(null);
+
+export function useLive(): Shared {
   const live = useContext(LiveContext);
   if (!live) throw new Error("a page is shown before the first answer");
   return live;
 }
 
 export const isAway = (member: Member): boolean => member.state === "dead" || member.state === "stopped";
+/** Returns the word for a member's state, as the console's node sees it. */
+export function stateOf({ name, state }: Member, { node, nodes }: Overview): string {
+  const own = nodes.find((member) => member.name === node)?.report?.convergence;
+  return state === "dead" || own?.unreachable.includes(name) ? "unreachable" : state;
+}
+const collator = new Intl.Collator("en", { numeric: true });
+export const byName = (one: Member, other: Member): number =>
+  collator.compare(shortName(one.name), shortName(other.name));
+/** Returns the sum of a rate over the members that report, or nothing until it is known for all of them. */
+export function totalRate(members: Member[], { rates }: Live, of: (rates: Rates) => number): number | undefined {
+  const reporting = members.filter((member) => member.report);
+  const known = reporting.flatMap(({ name }) => rates.get(name) ?? []);
+  return known.length > 0 && known.length === reporting.length ? sum(known.map(of)) : undefined;
+}
 export const reports = (members: Member[]): Report[] => members.flatMap((member) => member.report ?? []);
 /** Returns the messages that wait on some nodes. Every figure of the console counts a message once for each receiver. */
 export function waitingOn(all: Report[]): { clients: number; nodes: number; sinks: number; total: number } {
@@ -70,9 +92,14 @@ function between(before: Report, now: Report): Rates {
   return {
     received: rate((report) => sum(report.stats.received_total)),
     delivered: rate((report) => sum(report.stats.delivered_total)),
-    sent: new Map(now.stats.peers.map((peer) => [peer.node, sent(peer.node)])),
+    sent: new Map(
+      now.stats.peers
+        .filter((peer) => before.stats.peers.some((it) => it.node === peer.node))
+        .map((peer) => [peer.node, sent(peer.node)]),
+    ),
     lines: new Map(now.sites.map((site) => [site.name, line(site.name)])),
     processors: rate((report) => report.processor_seconds ?? undefined),
     filling: rate((report) => report.budget_used),
+    newChanges: now.changes - before.changes,
   };
 }

@@ -1,7 +1,7 @@
 // The frame of the console: the way to its pages, and the sentence that says whether all is well.
 
 import { type JSX, render } from "preact";
-import { useContext, useEffect, useRef, useState } from "preact/hooks";
+import { useContext, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Finding, Missing, Overview, Rights, SeenLosses } from "./answers";
 import { call, type Refusal } from "./api";
 import { ClientPage } from "./clients/client";
@@ -9,9 +9,9 @@ import { SearchPage } from "./clients/search";
 import { NodePage } from "./cluster/node";
 import { ClusterPage } from "./cluster/page";
 import { EdgesPage } from "./edges/page";
-import { noteAddresses, shortName } from "./format";
+import { noteMembers, shortName } from "./format";
 import { HelpPage } from "./help";
-import { link, useRepeated, useRoute } from "./hooks";
+import { link, useIsOlderThan, useRepeated, useRoute } from "./hooks";
 import { advance, type Live, LiveContext } from "./live";
 import { Action, Verdict } from "./parts";
 import { QueuesPage } from "./queues/page";
@@ -47,6 +47,9 @@ const PAGE_OF: Record<string, string> = {
   queues: "queues",
 };
 
+/** The age from which an overview no longer counts as the present. A request to a lost node may take far longer to fail. */
+const OVERVIEW_AGE_MAX_MS = 5000;
+
 function Console(): JSX.Element {
   const [page, subject] = useRoute();
   const last = useRef<Live>(undefined);
@@ -63,11 +66,13 @@ function Console(): JSX.Element {
       });
       isRefused.current = false;
       last.current = advance(last.current, await call<Overview>("GET", "overview?wait_ms=100"));
-      noteAddresses(last.current.overview.nodes);
+      noteMembers(last.current.overview.nodes);
       return { ...last.current, rights };
     },
   );
-  const [live, rights] = [data, data?.rights];
+  const isOld = useIsOlderThan(OVERVIEW_AGE_MAX_MS, data);
+  const live = useMemo(() => data && { ...data, isCurrent: !error && !isOld }, [data, error, isOld]);
+  const rights = data?.rights;
   const [hadLogin, setHadLogin] = useState(false);
   useEffect(() => {
     if (rights?.has_login) setHadLogin(true);
@@ -122,7 +127,7 @@ function Console(): JSX.Element {
         )}
         {!asksForLogin && live && (
           <LiveContext.Provider value={live}>
-            <div class={error ? "page stale" : "page"}>
+            <div class={live.isCurrent ? "page" : "page stale"}>
               <Page page={page} subject={subject} />
             </div>
           </LiveContext.Provider>
@@ -160,17 +165,19 @@ function Page({ page, subject }: { page: string; subject: string }): JSX.Element
 }
 
 function Banner({ error, isWhole }: { error?: Refusal; isWhole: boolean }): JSX.Element {
-  const { overview, rights } = useContext(LiveContext) ?? {};
+  const { overview, rights, isCurrent } = useContext(LiveContext) ?? {};
   // The button disappears with its finding, so the banner keeps the nodes that it missed.
   const [missed, setMissed] = useState<Missing[]>([]);
   const loss = overview?.findings.find((it) => it.help.endsWith("#a-loss-is-reported"));
   const clearLosses = async (): Promise<void> =>
     setMissed((await call<SeenLosses>("DELETE", "backlogs/losses?scope=cluster")).missing);
-  const [worst, ...others] = error ? [] : (overview?.findings ?? []);
-  const isWell = !error && !worst && overview?.nodes.every((node) => node.report);
+  const [worst, ...others] = isCurrent ? (overview?.findings ?? []) : [];
+  const isWell = isCurrent && !worst && overview?.nodes.every((node) => node.report);
   const tone = worst?.critical || error?.status === 0 ? "bad" : worst ? "warn" : isWell ? "good" : "plain";
   const sentence =
-    error?.status === 401 ? "Log in to see this cluster." : (error?.message ?? overview?.summary ?? "Asking the node…");
+    error?.status === 401
+      ? "Log in to see this cluster."
+      : (error?.message ?? (isCurrent ? overview?.summary : "Asking the node…"));
   const advice = (finding: Finding): JSX.Element => (
     <>
       {finding.advice.split("`").map((part, at) => (at % 2 ? <code>{part}</code> : part))}{" "}

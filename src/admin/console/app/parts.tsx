@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import type { Missing, Right } from "./answers";
 import { shortName, someNames } from "./format";
 import { link } from "./hooks";
-import { useLive } from "./live";
+import { stateOf, useLive } from "./live";
 
 export type Tone = "good" | "warn" | "bad" | "plain";
 type Children = { children: ComponentChildren };
@@ -241,7 +241,17 @@ export function NodeLink({ name }: { name: string }): JSX.Element {
   );
 }
 
+/** Names the nodes whose part of an answer is missing. */
 export function Unanswered({ missing }: { missing?: Missing[] }): JSX.Element | null {
+  const { overview } = useLive();
   if (!missing?.length) return null;
-  return <Note>No answer from {someNames(missing.map(({ node }) => node))}.</Note>;
+  const groups = Map.groupBy(
+    missing.map(({ node }) => node),
+    (node) => {
+      const member = overview.nodes.find(({ name }) => name === node);
+      const state = member && stateOf(member, overview);
+      return state === "unreachable" || state === "stopped" ? ` (${state})` : "";
+    },
+  );
+  return <Note>No data from {[...groups].map(([state, nodes]) => someNames(nodes) + state).join("; ")}.</Note>;
 }

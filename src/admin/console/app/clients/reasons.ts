@@ -33,7 +33,7 @@ export function reasons(
       {
         tone: "bad",
         text: "Its node is unreachable.",
-        advice: `Its session is on ${shortName(away)}, which cannot be reached from here. Messages with QoS 1 and 2 wait for it.`,
+        advice: `Its session is on ${shortName(away)}, which is unreachable from here. Messages with QoS 1 and 2 wait for it.`,
       },
     ];
   }

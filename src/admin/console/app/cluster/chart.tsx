@@ -10,8 +10,6 @@ export interface Series {
   name: string;
   colour: "accent" | "second" | "warn" | "bad";
   values: (number | null)[];
-  /** Whether many steps have no value, so that each one gets a dot. */
-  isSparse?: boolean;
 }
 
 interface ChartProps {
@@ -74,12 +72,12 @@ export function Chart({ title, times, series, format, isMeasured, dragged }: Cha
         ],
         series: [
           {},
-          ...series.map(({ colour, isSparse }, at) => ({
+          ...series.map(({ colour }, at) => ({
             stroke: ({ data }: uPlot) => token(Array.from(data[at + 1] ?? []).some(Boolean) ? colour : "muted"),
-            fill: () => `color-mix(in srgb, ${token(colour)} ${isSparse || isMeasured ? 0 : 10}%, transparent)`,
+            fill: () => `color-mix(in srgb, ${token(colour)} ${isMeasured ? 0 : 10}%, transparent)`,
             width: 1.75,
             spanGaps: true,
-            points: { show: isSparse === true, size: 5, fill: () => token(colour) },
+            points: { show: false },
           })),
         ],
         hooks: {

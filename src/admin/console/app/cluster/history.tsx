@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import type { Sample } from "../answers";
 import { call } from "../api";
-import { brief, duration, sum } from "../format";
+import { brief, sum } from "../format";
 import { useRepeated } from "../hooks";
 import { reports, useLive, waitingOn } from "../live";
 import { Card, Note } from "../parts";
@@ -12,7 +12,7 @@ import { Chart } from "./chart";
 const STEP = 10;
 const HOUR = 3600;
 
-/** The samples of each node. They stay while it is away, and only newer ones are requested. */
+/** The samples of each node. They stay while it is unreachable, and only newer ones are requested. */
 const known = new Map<string, Sample[]>();
 
 async function update(): Promise<Map<string, Sample[]>> {
@@ -42,7 +42,6 @@ export function History({ node }: { node?: string }): JSX.Element {
     steps.map(([, all]) => sum(all.map((it) => it[field])) / seconds);
   // The curve ends with the present figure, which the rest of the page has, too.
   const waiting = waitingOn(reports(useLive().overview.nodes.filter(({ name }) => !node || name === node))).total;
-  const slowest = steps.map(([, all]) => Math.max(...all.map((it) => it[7] ?? 0)) / 1000 || null);
   return (
     <Card title="The last hour">
       {times.length < 2 ? (
@@ -69,12 +68,6 @@ export function History({ node }: { node?: string }): JSX.Element {
             times={[...times, (times.at(-1) ?? 0) + STEP / 2]}
             format={brief}
             series={[{ name: "waiting", colour: "second", values: [...total(6), waiting] }]}
-          />
-          <Chart
-            title="Propagation"
-            times={times}
-            format={duration}
-            series={[{ name: "for a route", colour: "accent", values: slowest, isSparse: true }]}
           />
           <Chart
             title="Losses in 10 s"

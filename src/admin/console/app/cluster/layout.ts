@@ -1,8 +1,9 @@
-// Places the nodes on islands: one for each site, and one more for its nodes that are away. This module is pure.
+// Places the nodes on islands: one for each site, and one more for its nodes that are unreachable or stopped. This module is pure.
 
 import type { Link, Member, Overview } from "../answers";
-import { isAway, siteNames } from "../live";
+import { byName, isAway, siteNames } from "../live";
 import { edgesOf } from "./edges";
+import { type Caption, placeCaptions } from "./labels";
 import { type Point, type Shape, shapeOf } from "./shape";
 
 export interface Box {
@@ -27,11 +28,10 @@ export interface Layout {
   islands: Island[];
   /** The boxes of the islands and of the nodes, by their identifiers and names. That of a node has its centre. */
   boxes: Map<string, Box>;
+  /** The captions of the nodes that have one, by their names. */
+  captions: Map<string, Caption>;
   height: number;
 }
-
-/** The place of a node's name, if it has one. */
-export type Caption = "above" | "below" | undefined;
 
 /** The most nodes of an island that have their names beside them. */
 export const NAMED_MAX = 8;
@@ -49,6 +49,7 @@ export function layOut(found: Island[], width: number): Layout {
   );
   if (columns === 3) islands.splice(1, 0, ...islands.splice(0, 1));
   const boxes = new Map<string, Box>();
+  const captions = new Map<string, Caption>();
   let y = 0;
   for (let first = 0; first < islands.length; first += columns) {
     const row = islands.slice(first, first + columns);
@@ -60,17 +61,25 @@ export function layOut(found: Island[], width: number): Layout {
       const box = { x, y, width: unit * (weights[at] ?? 1), height };
       boxes.set(island.id, box);
       const places = placesIn(box, island);
-      for (const [place, { name }] of island.members.entries()) boxes.set(name, places[place] ?? box);
+      const named = places.length > NAMED_MAX ? [] : places;
+      const own = placeCaptions(
+        box,
+        named,
+        named.map((_, place) => preferredSide(place, island)),
+      );
+      for (const [place, { name }] of island.members.entries()) {
+        boxes.set(name, places[place] ?? box);
+        if (own[place]) captions.set(name, own[place]);
+      }
       x += box.width + gap;
     });
     y += height + gap;
   }
-  return { islands, boxes, height: y - gap };
+  return { islands, boxes, captions, height: y - gap };
 }
 
 /** A name is on the outside of the ring, where no link runs. */
-export function captionOf(place: number, { members: { length: count }, shape }: Island): Caption {
-  if (count > NAMED_MAX) return undefined;
+function preferredSide(place: number, { members: { length: count }, shape }: Island): Caption["side"] {
   if (shape.kind === "chain") return "below";
   if (shape.kind === "free") return (shape.points[place]?.y ?? 1) < 0.35 ? "above" : "below";
   return count > 2 && 4 * Math.min(place, count - place) < count ? "above" : "below";
@@ -86,7 +95,7 @@ function heightFor({ members: { length: count }, shape, edges }: Island, width: 
   if (shape.kind === "chain")
     return HEAD + 30 + Math.ceil(count / rowLength(count, width)) * (count > NAMED_MAX ? 70 : 115);
   if (count > NAMED_MAX) return count <= GRAPH_MAX && edges.length > 0 ? 460 : 330;
-  return count < 3 ? 195 : count > 3 ? 390 : 330;
+  return count < 3 ? 195 : count === 3 ? 330 : count < 7 ? 390 : 440;
 }
 
 /** Returns the islands. The members of a chain or a ring are in its order. */
@@ -94,7 +103,7 @@ export function islandsOf(overview: Overview): Island[] {
   const islands = siteNames(overview).flatMap((site) =>
     [false, true].map((away) => {
       const members = overview.nodes.filter((node) => node.site === site && isAway(node) === away);
-      members.sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
+      members.sort(byName);
       const isWhole = members.length === overview.nodes.filter((node) => node.site === site).length;
       const isHome = members.some((member) => member.name === overview.node);
       const edges = edgesOf(members);
@@ -122,7 +131,9 @@ function neighboursOf(members: Member[], edges: Link[]): number[][] {
 function placesIn(box: Box, { members, shape, edges }: Island): Box[] {
   const count = members.length;
   const isNamed = count <= NAMED_MAX;
-  const [side, top, bottom] = isNamed ? [68, shape.kind === "chain" ? 42 : 68, 68] : [36, 36, 34];
+  const [side, top, bottom] = isNamed
+    ? [box.width < 600 ? 68 : 88, shape.kind === "chain" ? 42 : 68, 68]
+    : [36, 36, 34];
   const [width, height] = [box.width - 2 * side, box.height - HEAD - top - bottom];
   let points: Point[];
   if (shape.kind === "free") points = shape.points;

@@ -5,6 +5,7 @@ import type { Link } from "../answers";
 import { counted, duration, number, percent, shortName } from "../format";
 import { type Live, useLive } from "../live";
 import { edgeKey, LOSSY, trouble } from "./edges";
+import { type Caption, captionBox, placeLinkLabel } from "./labels";
 import { type Box, GRAPH_MAX, type Island, NAMED_MAX } from "./layout";
 import type { Point } from "./shape";
 
@@ -14,7 +15,15 @@ const BUSIEST = 24;
 const LABELS_MAX = 40;
 const DENSE_LABELS_MAX = 6;
 
-export function Links({ island, boxes }: { island: Island; boxes: Map<string, Box> }): JSX.Element {
+export function Links({
+  island,
+  boxes,
+  captions,
+}: {
+  island: Island;
+  boxes: Map<string, Box>;
+  captions: Map<string, Caption>;
+}): JSX.Element {
   const count = island.members.length;
   const isCrowded = count > NAMED_MAX && island.shape.kind === "dense";
   const flows = flowsOf(island, useLive()).slice(0, isCrowded ? BUSIEST : undefined);
@@ -28,13 +37,24 @@ export function Links({ island, boxes }: { island: Island; boxes: Map<string, Bo
     (edge) =>
       !labelled.includes(edge) && (count <= GRAPH_MAX || worst.includes(edge) || busy.has(edgeKey(edge.from, edge.to))),
   );
-  const draw = (edge: Link, isLabelled: boolean): JSX.Element => (
+  const taken = island.members.flatMap(({ name }) => {
+    const [box, caption] = [boxes.get(name), captions.get(name)];
+    return box ? (caption ? [box, captionBox(box, caption)] : [box]) : [];
+  });
+  // The worst links choose first. A link without a free place keeps only its tooltip.
+  const labels = labelled.flatMap((edge) => {
+    const [from, to] = [boxes.get(edge.from), boxes.get(edge.to)];
+    const box = from && to && placeLinkLabel(labelOf(edge), from, to, taken);
+    if (box) taken.push(box);
+    return box ? { edge, box } : [];
+  });
+  const draw = (edge: Link, isWorst: boolean): JSX.Element => (
     <Edge
       key={edgeKey(edge.from, edge.to)}
       edge={edge}
       from={boxes.get(edge.from)}
       to={boxes.get(edge.to)}
-      isLabelled={isLabelled}
+      isWorst={isWorst}
     />
   );
   return (
@@ -44,9 +64,16 @@ export function Links({ island, boxes }: { island: Island; boxes: Map<string, Bo
         <Flow key={`${from} ${to}`} from={boxes.get(from)} to={boxes.get(to)} rate={rate} />
       ))}
       {labelled.map((edge) => draw(edge, true))}
+      {labels.map(({ edge, box }) => (
+        <text key={edgeKey(edge.from, edge.to)} class="link-label" x={box.x} y={box.y + 4}>
+          {labelOf(edge)}
+        </text>
+      ))}
     </g>
   );
 }
+
+const labelOf = (edge: Link): string => (edge.silent ? "interrupted" : percent(edge.loss));
 
 /** Returns the messages a second in each direction of a link, with those that it passes on, the busiest first. */
 function flowsOf({ members, edges }: Island, { rates }: Live): { from: string; to: string; rate: number }[] {
@@ -71,31 +98,20 @@ function Edge({
   edge,
   from,
   to,
-  isLabelled,
+  isWorst,
 }: {
   edge: Link;
   from?: Point;
   to?: Point;
-  isLabelled: boolean;
+  isWorst: boolean;
 }): JSX.Element | null {
   if (!from || !to) return null;
   const state = edge.silent ? "silent" : edge.loss >= LOSSY ? "lossy" : "";
-  // A short link has no room for its label, which then stands beside it.
-  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-  const aside = length < 75 ? 21 / length : 0;
-  const loss = edge.silent ? "no answer" : `${percent(edge.loss)} loss`;
+  const loss = edge.silent ? "interrupted" : `${percent(edge.loss)} loss`;
   return (
-    <g class={`edge ${edge.transport === "quic" ? "quic" : "tcp"} ${state} ${isLabelled ? "worst" : ""}`}>
+    <g class={`edge ${edge.transport === "quic" ? "quic" : "tcp"} ${state} ${isWorst ? "worst" : ""}`}>
       <title>{`${shortName(edge.from)} to ${shortName(edge.to)}: ${edge.transport.toUpperCase()}, ${duration(edge.rtt_ms)}, ${loss}`}</title>
       <line class="wire" x1={from.x} y1={from.y} x2={to.x} y2={to.y} />
-      {isLabelled && (
-        <text
-          x={(from.x + to.x) / 2 - Math.abs(to.y - from.y) * aside}
-          y={(from.y + to.y) / 2 + 4 + (to.x - from.x) * Math.sign(to.y - from.y || 1) * aside}
-        >
-          {edge.silent ? "silent" : percent(edge.loss)}
-        </text>
-      )}
     </g>
   );
 }
@@ -126,7 +142,7 @@ export function Legend({ edges }: { edges: Link[] }): JSX.Element | null {
     ["tcp", "TCP", (edge) => edge.transport !== "quic"],
     ["quic", "QUIC", (edge) => edge.transport === "quic"],
     ["lossy", `with loss, up to ${percent(highest)}`, (edge) => edge.loss >= LOSSY],
-    ["silent", "without answers", (edge) => edge.silent],
+    ["silent", "interrupted", (edge) => edge.silent],
   ];
   return (
     <p class="link-legend">

@@ -1,9 +1,9 @@
 // One node: its numbers, its last hour, its links, and the hashes of its sets.
 
 import type { JSX } from "preact";
-import { brief, bytes, duration, number, percent, shortened, someNames } from "../format";
+import { briefIfKnown, bytes, duration, number, percent, shortened, someNames } from "../format";
 import { usePolled } from "../hooks";
-import { useLive } from "../live";
+import { stateOf, useLive } from "../live";
 import { Card, Facts, NodeLink, Note, Table } from "../parts";
 import { History } from "./history";
 import { State } from "./page";
@@ -27,11 +27,12 @@ export function NodePage({ name }: { name: string }): JSX.Element {
       </Card>
     );
   const [{ report }, own] = [member, rates.get(name)];
+  const state = stateOf(member, overview);
   const links = (report?.links ?? []).map((link) => [
     <NodeLink name={link.to} />,
     link.transport.toUpperCase(),
     duration(link.rtt_ms),
-    link.silent ? "no answer" : percent(link.loss),
+    link.silent ? "interrupted" : percent(link.loss),
   ]);
   const paths = (report?.stats.peers ?? []).map((peer) => {
     const path = report?.paths.find((it) => it.to === peer.node);
@@ -40,7 +41,7 @@ export function NodePage({ name }: { name: string }): JSX.Element {
       <NodeLink name={peer.node} />,
       through.length > 0 ? `through ${someNames(through)}` : peer.link,
       ms === null ? undefined : duration(ms),
-      brief(rates.get(name)?.sent.get(peer.node) ?? 0),
+      briefIfKnown(own?.sent.get(peer.node)),
       number(peer.unacked),
     ];
   });
@@ -78,7 +79,11 @@ export function NodePage({ name }: { name: string }): JSX.Element {
             ]}
           />
         ) : (
-          <Note>It has not answered{member.silent && `: ${member.silent}`}.</Note>
+          <Note>
+            {state === "unreachable" || state === "stopped"
+              ? `It is ${state}.`
+              : `No report${member.silent ? `: ${member.silent}` : ""}.`}
+          </Note>
         )}
       </Card>
       <History node={name} />

@@ -1,20 +1,28 @@
-// The first page: the cluster now, its last hour, its nodes and its events.
+// The first page: the cluster now, its convergence, its last hour, its nodes and its events.
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterEvent, Member } from "../answers";
-import { brief, clock, number, shortName, sum } from "../format";
+import { briefIfKnown, clock, number, shortName, sum } from "../format";
 import { usePolled } from "../hooks";
-import { isAway, reports, siteNames, useLive, waitingOn } from "../live";
+import { byName, isAway, reports, siteNames, stateOf, totalRate, useLive, waitingOn } from "../live";
 import { Badge, Card, Facts, NodeLink, Table } from "../parts";
+import { ClusterState, ConvergenceCard, timeInState } from "./convergence";
+import { GossipCard, needsFullWidth } from "./gossip";
 import { History } from "./history";
 import { Picture } from "./picture";
 
 export function ClusterPage(): JSX.Element {
-  const { overview, rates } = useLive();
+  const live = useLive();
+  const { overview } = live;
   const stats = reports(overview.nodes).map((report) => report.stats);
-  const away = overview.nodes.filter(isAway).length;
-  const all = [...rates.values()];
+  // Like the state beside it, the figure counts a node as unreachable if any member cannot reach it.
+  const states = overview.nodes.map((member) =>
+    overview.convergence.unreachable.includes(member.name) ? "unreachable" : stateOf(member, overview),
+  );
+  const reachable = states.filter((state) => state !== "unreachable" && state !== "stopped").length;
+  const rate = (of: "received" | "delivered"): string | undefined =>
+    briefIfKnown(totalRate(overview.nodes, live, (rates) => rates[of]));
   const waiting = waitingOn(reports(overview.nodes));
   const parts = (["nodes", "clients", "sinks"] as const).filter((part) => waiting[part] > 0);
   return (
@@ -22,15 +30,16 @@ export function ClusterPage(): JSX.Element {
       <Facts
         large
         of={[
+          [live.isCurrent ? `State, for ${timeInState(overview.convergence)}` : "State", <ClusterState />],
           [
-            "Nodes reached",
+            "Nodes reachable",
             <span
-              class={away > 0 ? "problem" : undefined}
-            >{`${overview.nodes.length - away} of ${overview.nodes.length}`}</span>,
+              class={states.includes("unreachable") ? "problem" : undefined}
+            >{`${reachable} of ${states.length}`}</span>,
           ],
-          ["Clients", number(sum(stats.map((it) => it.connections)))],
-          ["Received a second", brief(sum(all.map((it) => it.received)))],
-          ["Delivered a second", brief(sum(all.map((it) => it.delivered)))],
+          ["Clients", stats.length > 0 ? number(sum(stats.map((it) => it.connections))) : undefined],
+          ["Received a second", rate("received")],
+          ["Delivered a second", rate("delivered")],
           [
             parts.length === 1 ? `Waiting for ${parts[0]}` : "Waiting",
             <>
@@ -43,6 +52,10 @@ export function ClusterPage(): JSX.Element {
         ]}
       />
       <Picture />
+      <div class={needsFullWidth(states.length) ? "columns stacked" : "columns"}>
+        <ConvergenceCard />
+        <GossipCard />
+      </div>
       <History />
       <div class="columns">
         <Nodes />
@@ -53,15 +66,15 @@ export function ClusterPage(): JSX.Element {
 }
 
 export function State({ member }: { member: Member }): JSX.Element {
-  const tone = isAway(member) ? "bad" : member.state === "alive" ? "good" : "warn";
-  return <Badge tone={tone}>{member.state === "dead" ? "no contact" : member.state}</Badge>;
+  const state = stateOf(member, useLive().overview);
+  return <Badge tone={state === "unreachable" ? "bad" : state === "alive" ? "good" : "warn"}>{state}</Badge>;
 }
 
 function Nodes(): JSX.Element {
   const { overview, rates } = useLive();
   const hasSites = siteNames(overview).length > 1;
   const order = (one: Member, other: Member): number =>
-    Number(isAway(other)) - Number(isAway(one)) || one.name.localeCompare(other.name, "en", { numeric: true });
+    Number(isAway(other)) - Number(isAway(one)) || byName(one, other);
   const row = (member: Member): (JSX.Element | string | undefined)[] => {
     const [stats, own] = [member.report?.stats, rates.get(member.name)];
     return [
@@ -70,8 +83,8 @@ function Nodes(): JSX.Element {
       </>,
       <State member={member} />,
       stats && number(stats.connections),
-      own && brief(own.received),
-      own && brief(own.delivered),
+      briefIfKnown(own?.received),
+      briefIfKnown(own?.delivered),
       member.report ? number(waitingOn([member.report]).total) : undefined,
     ];
   };

@@ -3,10 +3,11 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Member } from "../answers";
-import { brief, counted, nameParts, shortened, sum } from "../format";
+import { brief, counted, nameParts, sum } from "../format";
 import { link, useWidth } from "../hooks";
-import { isAway, siteNames, useLive } from "../live";
-import { type Box, type Caption, captionOf, type Island, islandsOf, layOut } from "./layout";
+import { isAway, siteNames, stateOf, useLive } from "../live";
+import { type Caption, fitted } from "./labels";
+import { type Box, type Island, islandsOf, layOut } from "./layout";
 import { Flow, Legend, Links } from "./links";
 import type { Point } from "./shape";
 import { describe, waitingFor } from "./waiting";
@@ -52,6 +53,7 @@ function Islands({ islands, width }: { islands: Island[]; width: number }): JSX.
               from={boxes.get(home.id)}
               to={boxes.get(island.id)}
               isCut={island.isAway}
+              isStopped={isStopped(island)}
               there={sent(home, island)}
               back={sent(island, home)}
             />
@@ -60,16 +62,23 @@ function Islands({ islands, width }: { islands: Island[]; width: number }): JSX.
         <Shore key={island.id} island={island} box={boxes.get(island.id)} />
       ))}
       {layout.islands.map((island) => (
-        <Links key={island.id} island={island} boxes={boxes} />
+        <Links key={island.id} island={island} boxes={boxes} captions={layout.captions} />
       ))}
       {layout.islands.flatMap((island) =>
-        island.members.map((member, place) => (
-          <Node key={member.name} member={member} box={boxes.get(member.name)} caption={captionOf(place, island)} />
+        island.members.map((member) => (
+          <Node
+            key={member.name}
+            member={member}
+            box={boxes.get(member.name)}
+            caption={layout.captions.get(member.name)}
+          />
         )),
       )}
     </svg>
   );
 }
+
+const isStopped = ({ members }: Island): boolean => members.every((member) => member.state === "stopped");
 
 /** Moves the boxes to their new places, so that the eye can follow a cut and a heal. */
 function useGliding(target: Boxes): Boxes {
@@ -106,13 +115,14 @@ function Shore({ island, box }: { island: Island; box?: Box }): JSX.Element | nu
     };
   if (!box) return null;
   const [first, second] = describe(island, live, waiting, trend.current.pace);
-  const state = island.members.every((member) => member.state === "stopped") ? "Stopped" : "Unreachable";
+  const hasStopped = island.members.some((member) => member.state === "stopped");
+  const state = !hasStopped ? "Unreachable" : isStopped(island) ? "Stopped" : "Unreachable or stopped";
   const side = island.isAway ? state : live.overview.nodes.some(isAway) ? "This side" : "The cluster";
   const hasSites = siteNames(live.overview).length > 1;
   const title = `${hasSites ? island.site : side}${hasSites && island.isAway ? `, ${state.toLowerCase()}` : ""} · ${counted(island.members.length, "node")}`;
   return (
     <g
-      class={`island ${island.isAway ? "away" : waiting.messages > 0 ? "behind" : ""}`}
+      class={`island ${island.isAway ? `away ${isStopped(island) ? "warn" : "bad"}` : waiting.messages > 0 ? "behind" : ""}`}
       transform={`translate(${box.x} ${box.y})`}
     >
       <rect width={box.width} height={box.height} rx="11" />
@@ -134,12 +144,14 @@ function Line({
   from,
   to,
   isCut,
+  isStopped,
   there,
   back,
 }: {
   from?: Box;
   to?: Box;
   isCut: boolean;
+  isStopped: boolean;
   there: number;
   back: number;
 }): JSX.Element | null {
@@ -151,7 +163,7 @@ function Line({
   const [start, end] = [facing(from, to), facing(to, from)];
   const middle = `translate(${(start.x + end.x) / 2} ${(start.y + end.y) / 2})`;
   return (
-    <g class={isCut ? "line cut" : "line"}>
+    <g class={isCut ? `line cut ${isStopped ? "warn" : "bad"}` : "line"}>
       <line class="wire" x1={start.x} y1={start.y} x2={end.x} y2={end.y} />
       {isCut ? (
         <g transform={middle}>
@@ -168,51 +180,43 @@ function Line({
   );
 }
 
-/** A node. A ring goes out from it when its routes change, so a new subscription is seen to reach one node after the other. */
-function Node({ member, box, caption }: { member: Member; box?: Box; caption: Caption }): JSX.Element | null {
+/** A node. A ring goes out from it when a report shows that its routes have changed. */
+function Node({ member, box, caption }: { member: Member; box?: Box; caption?: Caption }): JSX.Element | null {
   const { overview, rates } = useLive();
-  const { name, report, state } = member;
-  const seen = useRef({ hash: report?.stats.routes_hash, changes: report?.changes, rings: 0, isSource: false });
-  if (report && report.stats.routes_hash !== seen.current.hash) {
-    seen.current = {
-      hash: report.stats.routes_hash,
-      changes: report.changes,
-      rings: seen.current.rings + 1,
-      isSource: report.changes !== seen.current.changes,
-    };
-  }
+  const { name, report } = member;
+  const state = stateOf(member, overview);
+  const seen = useRef({ hash: report?.stats.routes_hash, rings: 0 });
+  if (report && report.stats.routes_hash !== seen.current.hash)
+    seen.current = { hash: report.stats.routes_hash, rings: seen.current.rings + Number(!!seen.current.hash) };
   if (!box) return null;
   const radius = box.width / 2;
   const [label, detail] = nameParts(name);
-  const nameY = caption === "above" ? -radius - 27 : radius + 20;
+  const nameY = caption?.side === "above" ? -radius - 26 : radius + 20;
   const isTroubled =
     state !== "alive" ||
     member.silent ||
     report?.faults.length ||
-    report?.stats.peers.some((peer) => peer.state === "alive" && peer.lag_ops > 0);
+    overview.convergence.lags.some((lag) => lag.node === name);
   const lacksPath = overview.nodes.some((node) => node.report?.without_path.includes(name));
-  const tone = isAway(member) || lacksPath ? "bad" : isTroubled ? "warn" : report ? "good" : "plain";
-  const facts = report
-    ? `${counted(report.stats.connections, "client")} · ${rates.has(name) ? brief(rates.get(name)?.received ?? 0) : "…"}/s`
-    : state === "dead"
-      ? "no contact"
-      : state;
+  const tone = state === "unreachable" || lacksPath ? "bad" : isTroubled ? "warn" : report ? "good" : "plain";
+  const clients = report && state !== "unreachable" ? counted(report.stats.connections, "client") : undefined;
+  const received = rates.get(name)?.received;
+  const facts = clients && received !== undefined ? `${clients} · ${brief(received)}/s` : (clients ?? state);
+  const details = detail ? [detail, detail.replace(/:\d+$/, "")] : [facts, clients ?? state];
   return (
-    <a href={link("nodes", name)} class={`node ${tone}`} data-name={name} data-state={state}>
+    <a href={link("nodes", name)} class={`node ${tone}`} data-name={name} data-state={member.state}>
       <title>{`${name}${member.address ? ` (${member.address})` : ""}: ${facts}`}</title>{" "}
       <g transform={`translate(${box.x} ${box.y})`}>
-        {seen.current.rings > 0 && (
-          <circle key={seen.current.rings} class={seen.current.isSource ? "ring" : "ring later"} r={radius} />
-        )}
+        {seen.current.rings > 0 && <circle key={seen.current.rings} class="ring" r={radius} />}
         {name === overview.node && <circle class="self" r={radius + 4} />}
         <circle class="body" r={radius} />
         {caption ? (
           <>
             <circle class="core" r={radius * 0.36} />
             <text class="name" y={nameY}>
-              {shortened(label, 20)}
+              {fitted([label], "name", caption.width)}
             </text>
-            <text y={nameY + 15}>{detail?.replace(/:\d+$/, "").replace(/^.{2,}(.{14})$/, "…$1") ?? facts}</text>
+            <text y={nameY + 15}>{fitted(details, "detail", caption.width)}</text>
           </>
         ) : (
           radius >= 9 && (

@@ -1,7 +1,7 @@
 // Says what flows to an island, or waits for it, and for how long.
 
 import { brief, bytes, counted, duration, sum } from "../format";
-import { isAway, type Live, reports } from "../live";
+import { isAway, type Live, reports, totalRate } from "../live";
 import type { Island } from "./layout";
 
 export interface Waiting {
@@ -41,15 +41,16 @@ export function describe(island: Island, live: Live, waiting: Waiting, pace: num
       wait,
       pace > 0 ? `Caught up in ${duration((1000 * waiting.messages) / pace)}` : "The backlog is not shrinking",
     ];
-  const received = sum(island.members.map((member) => rates.get(member.name)?.received ?? 0));
-  const isKnown = island.members.some((member) => rates.has(member.name));
-  const own = `${counted(sum(reports(island.members).map((it) => it.stats.connections)), "client")} · ${isKnown ? brief(received) : "…"} messages/s`;
+  const received = totalRate(island.members, live, (it) => it.received);
+  const clients = counted(sum(reports(island.members).map((it) => it.stats.connections)), "client");
+  const own = received === undefined ? clients : `${clients} · ${brief(received)} messages/s`;
   const home = overview.nodes.filter(
     (node) => !isAway(node) && node.site === overview.nodes.find((it) => it.name === overview.node)?.site,
   );
   const line = reports(home)
     .flatMap((report) => report.sites)
     .find((site) => site.name === island.site && site.line)?.line;
-  const carried = sum(home.map((node) => rates.get(node.name)?.lines.get(island.site) ?? 0));
-  return [own, line ? `WAN link: ${duration(line.round_trip_ms)} · ${bytes(carried)}/s` : ""];
+  const carried = totalRate(home, live, (it) => it.lines.get(island.site) ?? 0);
+  const rate = carried === undefined ? "" : ` · ${bytes(carried)}/s`;
+  return [own, line ? `WAN link: ${duration(line.round_trip_ms)}${rate}` : ""];
 }
