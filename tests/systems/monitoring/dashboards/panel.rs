@@ -154,6 +154,7 @@ fn timeline(rendered: &mut Value) {
     rendered["options"] = json!({
         "mergeValues": true,
         "alignValue": "center",
+        "perPage": 12,
         "rowHeight": 0.9,
         "showValue": "never",
         "legend": {"displayMode": "list", "placement": "bottom", "showLegend": true},

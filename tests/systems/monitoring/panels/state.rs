@@ -121,7 +121,7 @@ fn state_over_time() -> String {
     let worst = worst_state(highest_in_step);
     let up = format!(r#"max(up{{{CLUSTER}, job="rumormq"}})"#);
     let none_answered = format!("(min_over_time({up}[$__interval:15s]) or {up}) == 0");
-    format!("{worst} == 2 or 3 + ({none_answered}) or {worst}")
+    format!("{worst} == 2 or 3 + ({none_answered}) or {worst} or vector(3)")
 }
 
 fn time_in_state() -> String {
