@@ -11,7 +11,6 @@ mod bans;
 mod clients;
 mod configuration;
 mod confirmed;
-mod convergence;
 mod diagnosis;
 mod edges;
 mod events;
@@ -46,7 +45,6 @@ pub use configuration::{
     RollbackRequest, SinkTestView, TableEdit, TableList, TablesView,
 };
 pub use confirmed::Confirmed;
-pub use convergence::{ClusterState, ConvergedView, ConvergenceCause, ConvergenceView, LagView};
 pub use diagnosis::{
     AccessView, CheckedSubscription, DecisionView, DeniedPublishView, DiagnosisView, IncidentKind,
     IncidentView, MessageView, MessagesView, RetainedMessagesView, RetainedTopicsView, RightsView,
@@ -65,8 +63,8 @@ pub use leaving::{
     DrainStage, DrainView, ForgetRefused, ForgetRequest, ForgottenView, LeaveRefused, LeaveRequest,
 };
 pub use overview::{
-    BottleneckView, DeclinedView, Difference, Finding, HistoryView, NodeOverview, NodeReport, OverviewView,
-    Sample, TrafficView, WorkView,
+    BottleneckView, ClusterState, ConvergedView, ConvergenceCause, ConvergenceView, DeclinedView, Difference,
+    Finding, HistoryView, LagView, NodeOverview, NodeReport, OverviewView, Sample, TrafficView, WorkView,
 };
 pub use publish::{PublishProperties, PublishRequest, PublishedView, UserProperties};
 pub use queues::{

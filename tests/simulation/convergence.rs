@@ -73,6 +73,8 @@ fn a_heal_over_a_thin_link_is_timed_and_names_the_lag() {
         let client = script.client(1, "c");
         script.separate(&[1], &[2], true);
         await_state(script, &[1, 2], Partitioned, SOON);
+        // The old link has to end, or it would carry the routes.
+        script.nodes.world.run(MINUTE);
         let mut random = support::random::Random::of(seed, 0);
         for _ in 0..200 {
             let filter = String::from_iter((0..500).map(|_| char::from(b'0' + random.below(75) as u8)));
@@ -81,7 +83,7 @@ fn a_heal_over_a_thin_link_is_timed_and_names_the_lag() {
         script.nodes.world.run(1_000);
         script.nodes.world.network().lines.insert((1, 2), Line { rate: 8, ..Line::LAN });
         script.separate(&[1], &[2], false);
-        await_state(script, &[1, 2], CatchingUp, SOON);
+        await_state(script, &[1, 2], CatchingUp, 3 * SOON);
         let healed = script.nodes.world.now();
         for node in [1, 2] {
             let lags = known(script, node).lags;

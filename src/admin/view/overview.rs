@@ -1,13 +1,14 @@
 //! The state of the whole cluster in one answer, and its last hour.
 
+mod convergence;
+
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{
-    ConvergenceView, LinkView, MemberState, Missing, NodeStats, PathView, QueueStateView, SinkView, SiteView,
-};
+use super::{LinkView, MemberState, Missing, NodeStats, PathView, QueueStateView, SinkView, SiteView};
+pub use convergence::{ClusterState, ConvergedView, ConvergenceCause, ConvergenceView, LagView};
 
 /// `GET /api/v1/overview`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -18,6 +18,8 @@ use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time that a change or a new path may take on a LAN before it is overdue. A slow network gets up to twice as much.
 pub const CONVERGENCE_PATIENCE: Duration = Duration::from_secs(5);
+/// The precision of the age of missing changes.
+const LANE_MARK_EVERY: Duration = Duration::from_secs(1);
 /// The number of finished convergences that are kept.
 pub const RECENT_CONVERGENCES_MAX: usize = 5;
 
@@ -56,7 +58,7 @@ impl ClusterState {
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum ConvergenceCause {
-    /// The last unreachable member was reached again.
+    /// An unreachable member was reached again.
     Heal,
     /// A node has started.
     Join,
@@ -196,12 +198,19 @@ enum MemberReach {
     Stopped,
 }
 
-/// The oldest missing change of a lane.
+/// The changes of a lane up to a sequence number, and the time since which they have been missing.
 #[derive(Clone, Copy, Debug)]
-struct AwaitedChange {
+struct LaneMark {
     seq: u64,
     since: Instant,
-    is_overdue: bool,
+}
+
+/// The missing changes of a lane.
+#[derive(Clone, Debug, Default)]
+struct AwaitedChanges {
+    overdue: Option<LaneMark>,
+    /// The later changes, the oldest first. They age while earlier ones are still awaited.
+    in_transit: VecDeque<LaneMark>,
     missing: u64,
 }
 
@@ -219,8 +228,10 @@ pub struct ConvergenceTracker {
     state: ClusterState,
     since: Instant,
     members: BTreeMap<NodeName, MemberReach>,
-    changes: BTreeMap<LaggingLane, AwaitedChange>,
+    changes: BTreeMap<LaggingLane, AwaitedChanges>,
     open: Option<OpenConvergence>,
+    /// The last time at which a member came back, or the nodes that reach each other were catching up.
+    last_advanced: Instant,
     recent: VecDeque<FinishedConvergence>,
 }
 
@@ -233,6 +244,7 @@ impl ConvergenceTracker {
             members: BTreeMap::new(),
             changes: BTreeMap::new(),
             open: Some(OpenConvergence::new(ConvergenceCause::Join, now)),
+            last_advanced: now,
             recent: VecDeque::new(),
         }
     }
@@ -253,17 +265,27 @@ impl ConvergenceTracker {
         }
         self.follow_changes(evidence.lags, &met, patience, now);
 
-        if evidence.is_stranded || self.members.values().any(|it| it.is_unreachable()) {
+        let oldest_overdue = self.changes.values().filter_map(|it| it.overdue).map(|it| it.since).min();
+        // Members come back one by one, and a full network makes one unreachable for a moment. Neither begins the count anew.
+        if self.state == ClusterState::Partitioned && now >= self.last_advanced + 2 * patience {
             self.open = None;
-            return self.enter(ClusterState::Partitioned, now);
+        }
+        if has_healed || oldest_overdue.is_some() || self.state == ClusterState::CatchingUp {
+            self.last_advanced = now;
         }
         if has_healed {
             let partitioned_for = now.saturating_duration_since(self.since);
-            self.open = Some(OpenConvergence { cause: ConvergenceCause::Heal, began: now, partitioned_for });
+            self.open.get_or_insert(OpenConvergence {
+                cause: ConvergenceCause::Heal,
+                began: now,
+                partitioned_for,
+            });
+        }
+        if evidence.is_stranded || self.members.values().any(|it| it.is_unreachable()) {
+            return self.enter(ClusterState::Partitioned, now);
         }
         let awaits_member =
             evidence.is_joining || self.members.values().any(|it| matches!(it, MemberReach::Awaited { .. }));
-        let oldest_overdue = self.changes.values().filter(|it| it.is_overdue).map(|it| it.since).min();
         let open = match (self.open, oldest_overdue) {
             (_, None) if !awaits_member => return self.finish(now, now_ms),
             (Some(open), _) => open,
@@ -283,11 +305,9 @@ impl ConvergenceTracker {
             MemberReach::Unreachable { silent_since: Some(since) } => now >= since + CONVERGENCE_PATIENCE,
             _ => false,
         };
-        let overdue = self.changes.iter().filter(|(_, change)| change.is_overdue);
-        let mut lags = Vec::from_iter(overdue.map(|(lane, change)| OverdueLag {
-            lane: lane.clone(),
-            missing: change.missing,
-            age: now.saturating_duration_since(change.since),
+        let mut lags = Vec::from_iter(self.changes.iter().filter_map(|(lane, changes)| {
+            let age = now.saturating_duration_since(changes.overdue?.since);
+            Some(OverdueLag { lane: lane.clone(), missing: changes.missing, age })
         }));
         lags.small_code_sort_by_key(|lag| Reverse((lag.age, lag.missing)));
         Convergence {
@@ -302,7 +322,7 @@ impl ConvergenceTracker {
         }
     }
 
-    /// Updates the oldest missing change of each lane. `met` has the members that were just reached.
+    /// Updates the missing changes of each lane. `met` has the members that were just reached.
     fn follow_changes(
         &mut self,
         lags: Vec<(LaggingLane, LaneProgress)>,
@@ -310,18 +330,16 @@ impl ConvergenceTracker {
         patience: Duration,
         now: Instant,
     ) {
-        let former = std::mem::take(&mut self.changes);
-        for (lane, LaneProgress { applied, known, missing }) in lags {
+        let mut former = std::mem::take(&mut self.changes);
+        for (lane, progress) in lags {
             let ends = [&lane.node.name, &lane.origin.name];
             if ends.iter().any(|name| self.members.get(*name).is_some_and(|it| !it.is_in_contact())) {
                 continue;
             }
-            let newest = AwaitedChange { seq: known, since: now, is_overdue: false, missing };
-            let change = former.get(&lane).copied().filter(|it| applied < it.seq).unwrap_or(newest);
-            let is_overdue = change.is_overdue
-                || now >= change.since + patience
-                || ends.iter().any(|it| met.contains(*it));
-            self.changes.insert(lane, AwaitedChange { is_overdue, missing, ..change });
+            let is_just_met = ends.iter().any(|it| met.contains(*it));
+            let mut changes = former.remove(&lane).unwrap_or_default();
+            changes.follow(progress, if is_just_met { Duration::ZERO } else { patience }, now);
+            self.changes.insert(lane, changes);
         }
     }
 
@@ -349,6 +367,20 @@ impl ConvergenceTracker {
     fn enter(&mut self, state: ClusterState, since: Instant) {
         if self.state != state {
             (self.state, self.since) = (state, since);
+        }
+    }
+}
+
+impl AwaitedChanges {
+    fn follow(&mut self, progress: LaneProgress, patience: Duration, now: Instant) {
+        self.missing = progress.missing;
+        self.overdue.take_if(|mark| mark.seq <= progress.applied);
+        self.in_transit.retain(|mark| mark.seq > progress.applied);
+        if self.in_transit.back().is_none_or(|last| now >= last.since + LANE_MARK_EVERY) {
+            self.in_transit.push_back(LaneMark { seq: progress.known, since: now });
+        }
+        while let Some(mark) = self.in_transit.pop_front_if(|mark| now >= mark.since + patience) {
+            self.overdue = Some(LaneMark { seq: mark.seq, since: self.overdue.unwrap_or(mark).since });
         }
     }
 }

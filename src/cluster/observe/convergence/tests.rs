@@ -103,6 +103,33 @@ fn a_heal_counts_until_the_changes_of_the_partition_have_arrived() {
 }
 
 #[test]
+fn a_short_interruption_does_not_begin_the_count_of_a_heal_anew() {
+    for (back, recorded) in [(45, (Heal, 40, 10)), (55, (Heal, 5, 15))] {
+        let mut script = Script::converged();
+        assert_eq!(script.at(10, Dead, None), Partitioned);
+        assert_eq!([20, 39].map(|second| script.at(second, Reached, Some((0, 900)))), [CatchingUp; 2]);
+        assert_eq!(script.at(40, Dead, None), Partitioned);
+        assert_eq!(script.at(back, Reached, Some((0, 900))), CatchingUp);
+        assert_eq!(script.at(60, Reached, None), Converged);
+        assert_eq!(script.recent()[0], recorded);
+    }
+}
+
+#[test]
+fn a_heal_counts_from_the_first_of_the_members_that_come_back_together() {
+    for (second_back, recorded) in [(24, (Heal, 4, 10)), (90, (Heal, 0, 80))] {
+        let mut script = Script::starting();
+        for (second, b, c) in
+            [(0, Reached, Reached), (10, Dead, Dead), (20, Reached, Dead), (second_back, Reached, Reached)]
+        {
+            let members = [(id("b@h").name, b), (id("c@h").name, c)].into();
+            script.handle(second, ClusterEvidence { members, ..ClusterEvidence::default() });
+        }
+        assert_eq!(script.recent()[0], recorded);
+    }
+}
+
+#[test]
 fn changes_that_become_known_just_after_a_heal_belong_to_it() {
     let mut script = Script::converged();
     assert_eq!(script.at(10, Dead, None), Partitioned);
@@ -158,4 +185,14 @@ fn only_the_last_convergences_are_kept() {
         script.at(101 * round, Reached, None);
     }
     assert_eq!(script.recent(), [19, 18, 17, 16, 15].map(|partitioned| (Heal, 0, partitioned)));
+}
+
+#[test]
+fn changes_age_while_earlier_ones_are_awaited() {
+    let mut script = Script::converged();
+    assert_eq!(script.at(100, Reached, Some((0, 300))), Converged);
+    assert_eq!(script.at(110, Reached, Some((0, 500))), CatchingUp);
+    assert_eq!(script.at(160, Reached, Some((300, 500))), CatchingUp);
+    assert_eq!(script.at(200, Reached, None), Converged);
+    assert_eq!(script.recent()[0], (Change, 100, 0));
 }
