@@ -35,7 +35,10 @@ pub(in crate::cli) struct StatusArgs {
 impl StatusArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         let body = self.client.ask(CLUSTER_API_PATH, &[])?;
-        let mut overview = self.overview();
+        let (mut overview, failure) = match self.overview() {
+            Ok(overview) => (overview, None),
+            Err(failure) => (OverviewView::default(), Some(failure)),
+        };
         let convergence = overview.convergence.take();
         if self.client.json {
             let mut all: serde_json::Map<_, _> = parse_api_response(&body)?;
@@ -44,22 +47,31 @@ impl StatusArgs {
         } else {
             print(&self.tables(&parse_api_response(&body)?, convergence.as_ref(), overview))?;
         }
-        if self.check { check_converged(convergence.as_ref()) } else { Ok(()) }
+        match failure.map(|it| unknown_state(&it.to_string())) {
+            Some(failure) if self.check => return Err(failure),
+            Some(failure) => print_to_stderr(&failure.to_string()),
+            None if self.check => return check_converged(convergence.as_ref()),
+            None => {}
+        }
+        Ok(())
     }
 
     /// Returns the overview, which a node of release a0e3e2a lacks. A check asks again while only late answers keep it from
     /// passing, as they do on a lossy network.
-    fn overview(&self) -> OverviewView {
-        let ask = || parse_api_response(&self.client.ask("/api/v1/overview", &[]).ok()?).ok();
+    fn overview(&self) -> Result<OverviewView, CommandFailure> {
+        let ask = |parameters| self.client.ask("/api/v1/overview", parameters);
         let is_unconfirmed =
             |it: &ConvergenceView| it.state == ClusterState::Converged && !it.unanswered.is_empty();
-        let mut overview: OverviewView = ask().unwrap_or_default();
-        for _ in 0..CHECK_REPEATS_MAX {
-            if self.check && overview.convergence.as_ref().is_some_and(is_unconfirmed) {
-                overview = ask().unwrap_or_default();
+        let mut repeats = if self.check { CHECK_REPEATS_MAX } else { 0 };
+        loop {
+            // On a full link, the node waits longer for the others than this command waits for the node.
+            let body = ask(&[]).or_else(|_| ask(&[("wait_ms", "0")]))?;
+            let overview: OverviewView = parse_api_response(&body)?;
+            if repeats == 0 || !overview.convergence.as_ref().is_some_and(is_unconfirmed) {
+                return Ok(overview);
             }
+            repeats -= 1;
         }
-        overview
     }
 
     fn tables(
@@ -85,15 +97,18 @@ impl StatusArgs {
     }
 }
 
+fn unknown_state(reason: &str) -> CommandFailure {
+    CommandFailure::Answer(format!("the cluster's state is not known: {reason}"))
+}
+
 /// Fails unless the cluster is known to be converged.
 fn check_converged(convergence: Option<&ConvergenceView>) -> Result<(), CommandFailure> {
-    let unknown =
-        |reason: &str| CommandFailure::Answer(format!("the cluster's state is not known: {reason}"));
-    let known =
-        convergence.ok_or_else(|| unknown("the node has not told it, or runs release 0.1.3 or earlier"))?;
+    let known = convergence.ok_or_else(|| unknown_state("the node runs release 0.1.3 or earlier"))?;
     match known.state {
         ClusterState::Converged if known.unanswered.is_empty() => Ok(()),
-        ClusterState::Converged => Err(unknown(&format!("no answer from {}", known.unanswered.join(", ")))),
+        ClusterState::Converged => {
+            Err(unknown_state(&format!("not confirmed by {}", known.unanswered.join(", "))))
+        }
         ClusterState::CatchingUp => Err(CommandFailure::CatchingUp),
         ClusterState::Partitioned => Err(CommandFailure::Partitioned),
     }

@@ -108,7 +108,9 @@ fn with_text(view: ConvergenceView) -> ConvergenceView {
         Some(format!("{} {verb} {word}", join_names(names.iter().map(String::as_str))?))
     };
     let reason = match view.state {
-        ClusterState::Converged => with_verb(&view.stopped, "stopped"),
+        ClusterState::Converged => join_names(view.unanswered.iter().map(String::as_str))
+            .map(|names| format!("not confirmed by {names}"))
+            .or_else(|| with_verb(&view.stopped, "stopped")),
         ClusterState::CatchingUp => {
             Some(view.lags.first().map_or_else(|| "a node is starting".to_owned(), LagView::to_string))
         }
@@ -164,6 +166,12 @@ mod tests {
         let all = view_of_cluster(&quick, &[&slow], Vec::new());
         assert_eq!(all.text, "converged for 4 min");
         assert_eq!(all.recent, [finished(Heal, 730, 30.0), finished(Heal, 500, 2.0)]);
+    }
+
+    #[test]
+    fn the_text_names_a_node_that_has_not_confirmed_the_state() {
+        let all = view_of_cluster(&view(ClusterState::Converged, 65), &[], vec!["c".to_owned()]);
+        assert_eq!(all.text, "converged for 65 s: not confirmed by c");
     }
 
     #[test]

@@ -157,7 +157,7 @@ impl HealthFindings<'_> {
         match known.state {
             ClusterState::Converged => {}
             ClusterState::CatchingUp => {
-                let advice = "Meanwhile, new subscriptions may miss messages. If the number does not fall, check the load and the network.";
+                let advice = "Meanwhile, new subscriptions may miss messages. Only the lagging node sees the progress. If its number does not fall, check the load and the network.";
                 self.add(false, guide::CATCHING_UP, text, advice);
             }
             ClusterState::Partitioned if self.all.iter().any(|it| it.critical) => {}
