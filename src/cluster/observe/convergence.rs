@@ -18,6 +18,9 @@ use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time that a change or a new path may take on a LAN before it is overdue. A slow network gets up to twice as much.
 pub const CONVERGENCE_PATIENCE: Duration = Duration::from_secs(5);
+/// The longest partition that only interrupts a convergence. A transfer can fill a thin link until the link breaks, and
+/// TCP needs half a minute to make a new one there.
+const CATCH_UP_INTERRUPTION_MAX: Duration = Duration::from_secs(60);
 /// The precision of the age of missing changes.
 const LANE_MARK_EVERY: Duration = Duration::from_secs(1);
 /// The number of finished convergences that are kept.
@@ -230,8 +233,8 @@ pub struct ConvergenceTracker {
     members: BTreeMap<NodeName, MemberReach>,
     changes: BTreeMap<LaggingLane, AwaitedChanges>,
     open: Option<OpenConvergence>,
-    /// The last time at which a member came back, or the nodes that reach each other were catching up.
-    last_advanced: Instant,
+    /// The time at which a partition ends the open convergence, so that its heal begins a new one.
+    open_until: Instant,
     recent: VecDeque<FinishedConvergence>,
 }
 
@@ -244,7 +247,7 @@ impl ConvergenceTracker {
             members: BTreeMap::new(),
             changes: BTreeMap::new(),
             open: Some(OpenConvergence::new(ConvergenceCause::Join, now)),
-            last_advanced: now,
+            open_until: now,
             recent: VecDeque::new(),
         }
     }
@@ -266,12 +269,14 @@ impl ConvergenceTracker {
         self.follow_changes(evidence.lags, &met, patience, now);
 
         let oldest_overdue = self.changes.values().filter_map(|it| it.overdue).map(|it| it.since).min();
-        // Members come back one by one, and a full network makes one unreachable for a moment. Neither begins the count anew.
-        if self.state == ClusterState::Partitioned && now >= self.last_advanced + 2 * patience {
+        if self.state == ClusterState::Partitioned && now >= self.open_until {
             self.open = None;
         }
-        if has_healed || oldest_overdue.is_some() || self.state == ClusterState::CatchingUp {
-            self.last_advanced = now;
+        if self.state == ClusterState::CatchingUp {
+            self.open_until = now + CATCH_UP_INTERRUPTION_MAX;
+        } else if has_healed || oldest_overdue.is_some() {
+            // Members come back one by one.
+            self.open_until = self.open_until.max(now + 2 * patience);
         }
         if has_healed {
             let partitioned_for = now.saturating_duration_since(self.since);
@@ -361,6 +366,7 @@ impl ConvergenceTracker {
             let finished = FinishedConvergence { cause, took, partitioned_for, ended_ms: now_ms, ended: now };
             self.recent.push_front(finished);
         }
+        self.open_until = now;
         self.enter(ClusterState::Converged, now);
     }
 

@@ -104,13 +104,13 @@ fn a_heal_counts_until_the_changes_of_the_partition_have_arrived() {
 
 #[test]
 fn a_short_interruption_does_not_begin_the_count_of_a_heal_anew() {
-    for (back, recorded) in [(45, (Heal, 40, 10)), (55, (Heal, 5, 15))] {
+    for (back, recorded) in [(75, (Heal, 100, 10)), (115, (Heal, 5, 75))] {
         let mut script = Script::converged();
         assert_eq!(script.at(10, Dead, None), Partitioned);
         assert_eq!([20, 39].map(|second| script.at(second, Reached, Some((0, 900)))), [CatchingUp; 2]);
         assert_eq!(script.at(40, Dead, None), Partitioned);
         assert_eq!(script.at(back, Reached, Some((0, 900))), CatchingUp);
-        assert_eq!(script.at(60, Reached, None), Converged);
+        assert_eq!(script.at(120, Reached, None), Converged);
         assert_eq!(script.recent()[0], recorded);
     }
 }
