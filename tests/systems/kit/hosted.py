@@ -41,9 +41,9 @@ class HostedNode(Node):
 class HostedCluster:
     """A node on each host. Each node but the first joins one neighbour."""
 
-    def __init__(self, binary: Path, network: Topology, directory: Path, *flags: str) -> None:
+    def __init__(self, binary: Path, network: Topology, directory: Path, *flags: str, node_type: type[HostedNode] = HostedNode) -> None:
         flags = (f"--cookie-file={secret(directory / 'cookie')}", "--allow-anonymous=true", *flags)
-        self.nodes = [HostedNode(binary, number, host, directory, *flags) for number, host in enumerate(network.hosts)]
+        self.nodes = [node_type(binary, number, host, directory, *flags) for number, host in enumerate(network.hosts)]
         for number, node in enumerate(self.nodes[1:], 1):
             node.seeds = [self.nodes[min(network.neighbours(number))]]
 

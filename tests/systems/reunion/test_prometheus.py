@@ -1,6 +1,5 @@
 """Checks that one reachable node is enough to monitor all, with a real Prometheus and the shipped configuration."""
 
-import json
 import math
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -8,49 +7,19 @@ from contextlib import ExitStack, closing, suppress
 from http.client import HTTPException
 from pathlib import Path
 from urllib.parse import urlencode
-from urllib.request import urlopen
 
 import pytest
 from invited import PATIENCE, InvitedCluster, name_of, wait
 from kit import scenarios
 from kit.contenders import RumorMq
 from kit.emulation import Layout
-from kit.lan import start_process
-from kit.network import Host, Network, chain
-from kit.nodes import poll
+from kit.network import Network, chain
+from kit.prometheus import Prometheus
 
 pytestmark = pytest.mark.needs("root", "ip", "iptables")
 
-CONFIG = Path(__file__).resolve().parents[3] / "dashboards/prometheus/prometheus.yml"
 # The seconds between two scrapes of a node on a thin network, and Prometheus's default limit for a scrape.
 SCRAPE_INTERVAL, SCRAPE_TIMEOUT = 30, 10
-
-
-class Prometheus:
-    """A server on the loopback address of a host."""
-
-    def __init__(self, host: Host, directory: Path) -> None:
-        command = ["prometheus", f"--config.file={CONFIG}", f"--storage.tsdb.path={directory}/tsdb", "--web.listen-address=127.0.0.1:9090"]
-        with host.entered(), (directory / "prometheus.log").open("w") as log:
-            self.host, self.process = host, start_process(command, stdout=log, stderr=log)
-
-    def query(self, expression: str, label: str) -> dict[str, float] | None:
-        """Returns the present values by this label, or `None` if the server does not answer."""
-        url = f"http://127.0.0.1:9090/api/v1/query?{urlencode({'query': expression})}"
-        with suppress(OSError), self.host.entered(), urlopen(url, timeout=PATIENCE) as answer:
-            return {it["metric"].get(label): float(it["value"][1]) for it in json.load(answer)["data"]["result"]}
-        return None
-
-    def expect(self, expression: str, values: dict[str, float], label: str = "node", seconds: float = PATIENCE) -> None:
-        """Waits until the expression has exactly these values."""
-        began = time.monotonic()
-        if not poll(lambda: self.query(expression, label) == values, seconds, 0.5):
-            assert self.query(expression, label) == values, expression
-        print(f"{expression} is {values} after {time.monotonic() - began:.0f} s")
-
-    def close(self) -> None:
-        self.process.kill()
-        self.process.wait()
 
 
 @pytest.fixture
