@@ -117,7 +117,7 @@ impl LossReport {
 }
 
 /// Reads a last field that an earlier format does not have.
-pub fn trailing_field_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+fn trailing_field_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
     from: D,
 ) -> Result<T, D::Error> {
     Ok(T::deserialize(from).unwrap_or_default())
@@ -269,7 +269,7 @@ impl Losses {
         std::mem::take(&mut ledger.unshared)
     }
 
-    /// Adds losses that were reported by an earlier incarnation, or by a leaving node with cluster protocol 7.
+    /// Adds losses that were reported by an earlier incarnation.
     pub fn inherit(&self, unseen: UnclearedLosses) {
         let mut ledger = self.0.lock();
         ledger.unshared.add(LossReport { unseen, ..LossReport::default() });

@@ -45,9 +45,7 @@ pub use clock_steps::{ClockStepDetector, ClockSteps};
 pub use entries::{Backlog, BacklogEntry, BacklogItem, merge_entries_with_runs};
 pub use exit::{BacklogReceiver, BacklogRemovalReason, NoLongerOwedReason, trace_publish_identity};
 pub use fetchers::{BacklogLoadShare, BacklogLoaderCount};
-pub use losses::{
-    LossReason, LossReport, LossReportEntry, Losses, ReceiverLoss, UnclearedLosses, trailing_field_or_default,
-};
+pub use losses::{LossReason, LossReport, LossReportEntry, Losses, ReceiverLoss, UnclearedLosses};
 pub use packed::PackedBacklog;
 pub use publish_set::PublishSet;
 pub use publishes::CountedPublishIds;

@@ -74,7 +74,7 @@ impl PeerPaths {
         }
         let (me, is_changed, next) = self.sets.with_replication(now, |it| {
             it.node.handle_network(network.delay, network.pause());
-            for link in links.values().filter(|link| link.is_quiet()) {
+            for link in links.values() {
                 match (link.is_silent(), it.node.link_graph().answers(&link.incarnation_id, now)) {
                     (true, true) => it.node.handle_silence(&link.incarnation_id, now),
                     (false, false) => it.node.handle_pong(&link.incarnation_id, link.round_trip(), now),
@@ -197,7 +197,7 @@ impl PeerPaths {
             silent_since,
             network,
             packets: &|| link.packets.read(),
-            is_heard: silent_since.is_none() || self.transport.hears(&link.incarnation_id, now),
+            is_heard: silent_since.is_none() || self.transport.answers_since(&link.incarnation_id).is_some(),
         };
         let entry = peer.gauge.lock().handle_reading(Some(reading), now)?;
         Some((link, entry))
@@ -213,8 +213,7 @@ impl PeerPaths {
         now: Instant,
     ) {
         let queueing = if network.is_network_congested() { network.queueing } else { Duration::ZERO };
-        let (context, mut longest, mut has_direct, mut has_routed) =
-            (&self.context, Duration::ZERO, Vec::new(), false);
+        let (context, mut longest, mut direct, mut has_routed) = (&self.context, Duration::ZERO, 0, false);
         let mut ways = BTreeMap::new();
         for (incarnation_id, state, path) in
             members.iter().filter(|it| it.0.name != me.name && !context.is_far(&it.0.name))
@@ -260,14 +259,12 @@ impl PeerPaths {
                 let relayed = network.measured * path.through.len() as u32;
                 longest = longest.max(delay.total()).max(relayed);
                 has_routed |= !path.through.is_empty();
-                has_direct.extend(path.through.is_empty().then_some(incarnation_id));
+                direct += usize::from(path.through.is_empty());
             }
         }
         context.set_delays(longest, queueing);
         // Without a full mesh, relayed paths are normal, and datagrams still pass between nodes without a link.
-        let is_sparse =
-            has_routed && (self.sets.node().is_full_mesh() || has_direct.len() < members.len().isqrt());
-        self.transport.set_legacy_heartbeat_peers(if is_sparse { &has_direct } else { &[] });
+        let is_sparse = has_routed && (self.sets.node().is_full_mesh() || direct < members.len().isqrt());
         self.report_paths_to_membership(&chosen, links, is_sparse, now);
     }
 }

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use super::requests::{InterNodeRequest, RequestClass, RequestFormat};
 use super::time::{CLOCK_VOTERS_MAX, ClockReading};
 use super::{Cluster, wakeups};
-use crate::backlog::trailing_field_or_default;
 use crate::backoff::Backoff;
 use crate::custody::NodePhase;
 use crate::machine::clock;
@@ -26,8 +25,7 @@ const MEASURE_CLOCK_LEAD_EVERY: (Duration, Duration) = (Duration::from_secs(2), 
 /// The request for a node's clocks.
 #[derive(Serialize, Deserialize)]
 struct GetTime {
-    /// Whether the time of the asking node has moved. Protocol 7 does not have this.
-    #[serde(deserialize_with = "trailing_field_or_default")]
+    /// Whether the time of the asking node has moved.
     has_moved: bool,
 }
 

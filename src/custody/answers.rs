@@ -74,13 +74,6 @@ pub struct HeirSearchAnswer {
 #[derive(Clone, Debug)]
 pub struct NeededBlocks(pub BTreeSet<u64>);
 
-/// A node's answer to a leaving node that hands over its count of lost messages.
-#[derive(Clone, Copy, Debug)]
-pub struct LossCountHandoverAnswer {
-    /// Whether the answering node reports the asker's losses from now on.
-    pub has_taken: bool,
-}
-
 /// A peer's answer to a node whose process was suspended, and which has to catch up on session claims.
 #[derive(Clone, Copy, Debug)]
 pub struct ClaimsAnswer {

@@ -26,7 +26,7 @@ pub struct IncarnationEvidence {
 /// How an incarnation has ended, as other nodes saw it. If nodes disagree, the later variant wins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum IncarnationEnd {
-    /// Only nodes with cluster protocol 7 saw the incarnation end, and that protocol does not say how it ended.
+    /// No node has told how the incarnation ended.
     #[default]
     Untold,
     /// The incarnation stopped responding. It may have kept running behind a partition.
@@ -52,8 +52,8 @@ pub enum DiskStateCompleteness {
     Whole,
 }
 
-/// One node's evidence about an ended incarnation's replica, in the format of cluster protocol 7.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// One node's evidence about an ended incarnation's replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ReplicaEvidence {
     /// The incarnation whose state the replica holds.
     pub start: Incarnation,

@@ -58,8 +58,8 @@ pub mod unsettled;
 mod waking;
 
 pub use answers::{
-    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, KeeperNames, LossCountHandoverAnswer,
-    MessagesNeededAnswer, NeededBlocks, RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer,
+    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, KeeperNames, MessagesNeededAnswer, NeededBlocks,
+    RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer,
 };
 pub use floors::{StreamRetentionPin, StreamRetentionPinId, StreamRetentionPins};
 pub use founding::{ClusterFoundingTime, LateClusterJoinStage, MemberClusterAge};

@@ -30,7 +30,7 @@ pub enum JobFailure {
 }
 
 impl JobFailure {
-    /// No worker with room may read the job. No refusal has the code 0, and link protocol 7 knows no further variant.
+    /// No worker with room may read the job. No refusal has the code 0, and link protocol 8 knows no further variant.
     pub const DENIED: JobFailure = JobFailure::Refused(0);
     /// Like `LostAlone`, because the worker has missed its Keep Alive. No refusal has the code 1, either.
     pub const KEEP_ALIVE: JobFailure = JobFailure::Refused(1);

@@ -26,8 +26,7 @@ pub struct MembershipConfig {
     /// The intervals after which a silent member is usually taken for dead. The measured delay of the network is added. With a low
     /// value, a process that stands still for a moment counts as dead.
     pub phi: f64,
-    /// The interval between heartbeats that is assumed at first for a member of release 0.1.2, which answers no probes. Keep it
-    /// equal to `gossip_interval`.
+    /// Has no effect, because members are judged by probes and not by heartbeats.
     pub initial_interval: Duration,
     /// How long a dead member is remembered. Newcomers are told of it for half of that time.
     pub forget_after: Duration,

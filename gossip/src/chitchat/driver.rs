@@ -14,7 +14,6 @@ use tokio::sync::{mpsc, watch};
 use super::config::MembershipConfig;
 use super::exchanges::{GossipExchangeQueue, GossipPartner};
 use super::generation::generation;
-use super::heartbeats::Heartbeats;
 use super::links::{ApplicationLinks, LinkNews};
 use super::membership::MembershipShared;
 use super::message::{MembershipMessage, MembershipNotice};
@@ -49,7 +48,6 @@ pub(super) struct MembershipDriver {
     observations: mpsc::Sender<Observation>,
     pushes: KeyPushes,
     exchanges: GossipExchangeQueue,
-    heartbeats: Heartbeats,
     seeds: Seeds,
     /// The version of this node's keys.
     version: u64,
@@ -93,7 +91,6 @@ impl MembershipDriver {
             observer: MembershipObserver::new(config.me.clone(), config.forget_after, now()),
             pushes: KeyPushes::default(),
             exchanges: GossipExchangeQueue::default(),
-            heartbeats: Heartbeats::new(&config, now()),
             version: 0,
             hash: 0,
             is_stale: true,
@@ -188,7 +185,6 @@ impl MembershipDriver {
             self.exchanges.poll_timeout(pause, now),
             self.seeds.poll_timeout(pause, now),
             self.observer.poll_timeout(),
-            self.heartbeats.poll_timeout(),
         ];
         timeouts.into_iter().flatten().min()
     }
@@ -196,9 +192,6 @@ impl MembershipDriver {
     async fn do_due_work(&mut self, session: &ChitchatSession, now: Instant) -> Result<(), ChitchatFailed> {
         if self.shared.ways_changed.swap(false, Ordering::AcqRel) {
             self.refresh_member_connections(now);
-        }
-        if self.heartbeats.poll_timeout().is_some_and(|at| at <= now) {
-            self.heartbeat_partners(now).into_iter().for_each(|address| session.gossip(address));
         }
         if self.shared.keys_changed.swap(false, Ordering::AcqRel) {
             let keys = self.shared.keys().clone();

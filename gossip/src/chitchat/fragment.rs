@@ -13,18 +13,14 @@ use zstd::bulk::{Compressor, Decompressor};
 
 use crate::seal::{MAX_DATAGRAM_LEN, Rejection, SEALED_OVERHEAD};
 
-/// Most bytes of a datagram of any version.
-pub(super) const MAX_SENT_DATAGRAM_LEN: usize = 1400;
 /// Most bytes of a datagram that passes every network without fragments: IPv6 guarantees 1,280 with its head and that of UDP.
-const UNFRAGMENTED_LEN: usize = 1232;
+pub(super) const UNFRAGMENTED_LEN: usize = 1232;
 /// Longest message. chitchat does not know of fragments, and takes this for the size of a datagram.
 pub(super) const MAX_MESSAGE_LEN: usize = MAX_DATAGRAM_LEN;
 
 const FRAGMENT_HEADER_LEN: usize = 6;
-/// Longest piece that is accepted. Version 0.1.2 sends such pieces for its longest messages.
-const ACCEPTED_FRAGMENT_LEN_MAX: usize = MAX_SENT_DATAGRAM_LEN - SEALED_OVERHEAD - FRAGMENT_HEADER_LEN;
-const SENT_FRAGMENT_LEN_MAX: usize = UNFRAGMENTED_LEN - SEALED_OVERHEAD - FRAGMENT_HEADER_LEN;
-const FRAGMENTS_PER_MESSAGE_MAX: usize = (MAX_MESSAGE_LEN + 1).div_ceil(SENT_FRAGMENT_LEN_MAX);
+const FRAGMENT_LEN_MAX: usize = UNFRAGMENTED_LEN - SEALED_OVERHEAD - FRAGMENT_HEADER_LEN;
+const FRAGMENTS_PER_MESSAGE_MAX: usize = (MAX_MESSAGE_LEN + 1).div_ceil(FRAGMENT_LEN_MAX);
 const _: () = assert!(FRAGMENTS_PER_MESSAGE_MAX <= u8::MAX as usize);
 
 /// Most incomplete messages that are kept. With the limits above they take at most 5 MiB. A new one replaces the
@@ -72,9 +68,9 @@ impl Fragmenter {
         self.pack(message);
         let id = self.next_id;
         self.next_id = id.wrapping_add(1);
-        let pieces = self.packed.chunks(SENT_FRAGMENT_LEN_MAX);
+        let pieces = self.packed.chunks(FRAGMENT_LEN_MAX);
         let count = pieces.len() as u8;
-        let mut piece = Vec::with_capacity(FRAGMENT_HEADER_LEN + SENT_FRAGMENT_LEN_MAX);
+        let mut piece = Vec::with_capacity(FRAGMENT_HEADER_LEN + FRAGMENT_LEN_MAX);
         for (index, bytes) in pieces.enumerate() {
             piece.clear();
             piece.extend_from_slice(&id.to_le_bytes());
@@ -120,7 +116,7 @@ impl Reassembly {
             piece.split_first_chunk::<FRAGMENT_HEADER_LEN>().ok_or(Rejection::Malformed)?;
         let (id, index, count) =
             (u32::from_le_bytes([*i0, *i1, *i2, *i3]), usize::from(*index), usize::from(*count));
-        if index >= count || count > FRAGMENTS_PER_MESSAGE_MAX || bytes.len() > ACCEPTED_FRAGMENT_LEN_MAX {
+        if index >= count || count > FRAGMENTS_PER_MESSAGE_MAX || bytes.len() > FRAGMENT_LEN_MAX {
             return Err(Rejection::Malformed);
         }
         if count == 1 {
@@ -227,7 +223,7 @@ mod tests {
     fn partial_messages_are_bounded_in_number_and_time() {
         let (mut fragmenter, mut reassembly) = (Fragmenter::new(0), Reassembly::new());
         let now = Instant::now();
-        let message = noise(2 * ACCEPTED_FRAGMENT_LEN_MAX);
+        let message = noise(2 * FRAGMENT_LEN_MAX);
         let mut first = None;
         for age in 0..=INCOMPLETE_MESSAGES_MAX {
             let pieces = pieces(&mut fragmenter, &message);
@@ -246,7 +242,7 @@ mod tests {
     #[test]
     fn pieces_that_do_not_fit_are_refused() {
         let mut reassembly = Reassembly::new();
-        let pieces = pieces(&mut Fragmenter::new(0), &noise(2 * ACCEPTED_FRAGMENT_LEN_MAX));
+        let pieces = pieces(&mut Fragmenter::new(0), &noise(2 * FRAGMENT_LEN_MAX));
         let now = Instant::now();
         reassembly.accept(address(1), &pieces[0], now).unwrap();
         assert_eq!(reassembly.accept(address(1), &pieces[0], now), Err(Rejection::Fragment), "twice");

@@ -9,7 +9,7 @@ use ::chitchat::ChitchatId;
 use crate::{Incarnation, IncarnationId, NodeName};
 
 const GENERATION_RESTART_BITS: u32 = 20;
-/// Marks a node that answers probes. One of release 0.1.2 does not.
+/// Marks a node that answers probes. Release 0.1.3 probes only members with this mark.
 const ANSWERS_PROBES_FLAG: u32 = 1 << (GENERATION_RESTART_BITS - 1);
 
 /// The highest incarnation that fits into a generation.
@@ -20,11 +20,6 @@ const _: () = assert!(MAX_INCARNATION == u64::MAX >> GENERATION_RESTART_BITS);
 pub(super) fn generation(incarnation: Incarnation, restart: u32) -> u64 {
     let restart = restart.min(ANSWERS_PROBES_FLAG - 1) | ANSWERS_PROBES_FLAG;
     incarnation.0.min(MAX_INCARNATION) << GENERATION_RESTART_BITS | u64::from(restart)
-}
-
-/// Returns whether the member with this generation answers probes.
-pub(super) fn answers_probes(generation: u64) -> bool {
-    generation & u64::from(ANSWERS_PROBES_FLAG) != 0
 }
 
 /// Returns the incarnation of an id, or `None` if its name is not a valid node name.

@@ -84,8 +84,6 @@ pub(super) struct MembershipShared {
     pub counters: Arc<GossipCounters>,
     pub heard: HeardAddresses,
     seeds: watch::Sender<Vec<String>>,
-    /// See [`Membership::set_neighbours`].
-    pub neighbours: watch::Sender<Vec<SocketAddr>>,
     /// All keys. They are kept, because chitchat may have to be restarted.
     keys: Mutex<BTreeMap<String, String>>,
     codec: Mutex<DatagramCodec>,
@@ -125,7 +123,6 @@ impl Membership {
             counters,
             heard: HeardAddresses::default(),
             seeds,
-            neighbours: Default::default(),
             keys: Mutex::default(),
             codec: Mutex::new(codec),
             detector: Mutex::new(FailureDetector::new(MemberId::of(&config.me), horizon, now())),
@@ -189,11 +186,9 @@ impl Membership {
         Ok(())
     }
 
-    /// Names the members that this node reaches directly, if there are others that it does not reach. The heartbeats for members
-    /// of release 0.1.2 then also go to these. Probes find the neighbours by themselves.
-    pub fn set_neighbours(&self, neighbours: Vec<SocketAddr>) {
-        self.shared.neighbours.send_replace(neighbours);
-    }
+    /// Does nothing.
+    #[deprecated(since = "0.1.4", note = "probes find the neighbours by themselves")]
+    pub fn set_neighbours(&self, _neighbours: Vec<SocketAddr>) {}
 
     /// Replaces the addresses to contact besides the members, each as `HOST:PORT`; see [`MembershipConfig::seeds`].
     pub fn set_seeds(&self, seeds: Vec<String>) {

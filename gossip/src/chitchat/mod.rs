@@ -9,7 +9,7 @@
 //! | carry messages | in small sealed datagrams, or on the application's links | `codec`, `fragment`, `links` |
 //! | report | a stream of [`Observation`]s | `observer` |
 //!
-//! While nothing changes, only probes and their answers travel. `heartbeats` serves members of release 0.1.2.
+//! While nothing changes, only probes and their answers travel.
 //!
 //! Invariant: nothing that a peer sends ends the membership. Messages can make chitchat's assertions fail, so its task
 //! may panic. It is then restarted under a higher generation of the same incarnation, and keeps what was known of the other
@@ -24,7 +24,6 @@ mod exchanges;
 mod fragment;
 mod generation;
 mod heard;
-mod heartbeats;
 mod links;
 mod membership;
 mod message;

@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use super::codec::DatagramCodec;
-use super::fragment::MAX_SENT_DATAGRAM_LEN;
+use super::fragment::UNFRAGMENTED_LEN;
 use super::generation::generation;
 use super::message::{MemberKeysPush, MembershipMessage, MembershipNotice};
 use super::simulation::Network;
@@ -146,7 +146,7 @@ async fn false_deaths(size: usize, loss_percent: u64, minutes: u64, phi: f64) ->
         (sent(&nodes) - sent_before) / size as u64 / start.elapsed().as_secs(),
         network.longest()
     );
-    assert!(network.longest() <= MAX_SENT_DATAGRAM_LEN);
+    assert!(network.longest() <= UNFRAGMENTED_LEN);
     deaths
 }
 
@@ -264,7 +264,7 @@ async fn datagrams_stay_small_in_a_cluster_of_thirty() {
         counters.outgoing().count(),
         counters.outgoing().sum()
     );
-    assert!(network.longest() <= MAX_SENT_DATAGRAM_LEN);
+    assert!(network.longest() <= UNFRAGMENTED_LEN);
     assert_eq!(counters.rejected().total(), 0);
 }
 

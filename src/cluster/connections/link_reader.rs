@@ -17,9 +17,7 @@ use super::link::RemoteEnd;
 use super::routed::RoutedFrameHandlers;
 use crate::cluster::Cluster;
 use crate::cluster::hop::{HopDecoderOutput, HopRecordDecoder, SlowHopReader};
-use crate::cluster::link::{
-    GossipDecoder, LinkError, ReadHalf, RecordOpener, decode_frame_body, decrypt_received_into,
-};
+use crate::cluster::link::{LinkError, ReadHalf, RecordOpener, decode_frame_body, decrypt_received_into};
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::stream::Received;
 use crate::cluster::wan_link::WanLink;
@@ -56,13 +54,12 @@ pub struct LinkReader<'a> {
     /// The decoder of the chunked format, which the other end uses while it finds the link slow.
     streams: Option<Box<SlowHopReader>>,
     is_compressed: bool,
-    gossip: GossipDecoder,
 }
 
 impl<'a> LinkReader<'a> {
     pub fn new(cluster: &'a Arc<Cluster>, link: &'a Arc<Link>, is_compressed: bool) -> LinkReader<'a> {
-        let (routed, records, gossip) = Default::default();
-        LinkReader { cluster, link, direct: None, routed, records, streams: None, is_compressed, gossip }
+        let (routed, records) = Default::default();
+        LinkReader { cluster, link, direct: None, routed, records, streams: None, is_compressed }
     }
 
     /// Accepts the frames of a peer in this site. `received` is the position in its stream.
@@ -221,7 +218,7 @@ impl<'a> LinkReader<'a> {
         match frame.kind {
             kind::GOSSIP => cluster.handle_gossip(
                 &link.incarnation_id,
-                self.gossip.read(frame)?,
+                decode_frame_body(frame)?,
                 frame.body.len(),
                 now,
             )?,
@@ -236,7 +233,6 @@ impl<'a> LinkReader<'a> {
                 peer.gauge.lock().handle_quic_request(now);
                 cluster.transport.wake_topology_task();
             }
-            kind::INTRODUCTIONS => cluster.sets.handle_introductions(decode_frame_body(frame)?),
             _ if frame.skip_if_unknown => {}
             unknown => return Err(LinkError::UnknownFrame(unknown)),
         }

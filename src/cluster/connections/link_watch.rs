@@ -47,7 +47,7 @@ impl TransportSwitchAttempts {
     /// Returns the transport to change to now, if any. `best` is the one that the measurements recommend.
     pub fn poll(&mut self, link: &Link, best: LinkTransport, now: Instant) -> Option<LinkTransport> {
         let wanted = link.forced.unwrap_or(best);
-        if wanted == link.transport || !link.is_quiet() || self.next.is_some_and(|next| now < next) {
+        if wanted == link.transport || self.next.is_some_and(|next| now < next) {
             return None;
         }
         self.count += 1;
@@ -69,14 +69,14 @@ pub async fn watch(
     loop {
         let (network, now) = (cluster.transport.conditions(), clock::now());
         let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
-        let interval = match busy_ping_interval(peer, link, network) {
+        let interval = match busy_ping_interval(peer, network) {
             Some(interval) => interval,
             None => idle_ping_interval(cluster, link, network, is_peer_behind_nat),
         };
         let is_only_slow = network.is_thin && link.transport == LinkTransport::Tcp
             || network.loss > 0.0
                 && network.shortest() > FAST
-                && cluster.transport.hears(&link.incarnation_id, now);
+                && cluster.transport.answers_since(&link.incarnation_id).is_some();
         let slack = peer.gauge.lock().extra_ping_timeout()
             + if is_only_slow {
                 (SLOW_LINK_EXTRA_SILENCE_TIMEOUT.0 * network.delay).min(SLOW_LINK_EXTRA_SILENCE_TIMEOUT.1)
@@ -128,10 +128,7 @@ pub async fn watch(
 }
 
 /// Returns the time between two pings, if anything depends on their answers.
-fn busy_ping_interval(peer: &Peer, link: &Link, network: NetworkConditions) -> Option<Duration> {
-    if !link.is_quiet() {
-        return Some(BUSY_LINK_PING_EVERY);
-    }
+fn busy_ping_interval(peer: &Peer, network: NetworkConditions) -> Option<Duration> {
     let is_avoided = peer.destination_and_first_relay().is_some();
     peer.gauge.lock().needs_idle_pings(is_avoided).then(|| BUSY_LINK_PING_EVERY + 16 * network.pause())
 }

@@ -115,8 +115,7 @@ impl LinkWriter {
     /// waits.
     fn poll_write(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<Option<BytesByPurpose>, LinkError> {
         let link = &self.source.link;
-        let is_slow = matches!(self.source.end, RemoteEnd::Site(_))
-            || link.is_quiet() && is_slow(link.pings.lock().network);
+        let is_slow = matches!(self.source.end, RemoteEnd::Site(_)) || is_slow(link.pings.lock().network);
         self.is_proven &= !is_slow;
         out.clear();
         let content = match &self.streams {
@@ -137,7 +136,7 @@ impl LinkWriter {
         self.own_bytes =
             batch.own.len() + batch.carried.iter().map(|(_, frames)| frames.len()).sum::<usize>();
         // A short round trip says nothing about bandwidth, so long frames go in pieces until the link has proved fast.
-        let is_doubtful = !self.is_proven && self.source.link.is_quiet() && batch.passing.is_empty();
+        let is_doubtful = !self.is_proven && batch.passing.is_empty();
         if is_doubtful && (has_long_frame(batch.own) || batch.carried.iter().any(|it| has_long_frame(&it.1)))
         {
             self.source.enqueue(&batch.carried, batch.own, now);

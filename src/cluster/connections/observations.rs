@@ -73,7 +73,7 @@ impl Cluster {
         if observation.conflict {
             tracing::error!(replica = %observation.replica, "two nodes have one name: stop one of them, and start it under another --node");
         }
-        // Members of other sites, and those of release 0.1.2, announce their latest change of each set as a gossip key.
+        // Members of other sites announce their latest change of each set as a gossip key.
         let heads = REPLICATED_SET_SPECS.iter().enumerate().filter_map(|(at, set)| {
             let head: Head = observation.keys.get(&latest_change_gossip_key(set.name))?.parse().ok()?;
             Some((SetId(at as u8), head))

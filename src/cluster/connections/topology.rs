@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::dialing::DialTimers;
-use crate::cluster::sets::{ACCESS_CONTROL_SET, SentMemberIntroductions};
+use crate::cluster::sets::ACCESS_CONTROL_SET;
 use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::clock;
@@ -18,8 +18,7 @@ const TOPOLOGY_REVIEW_PAUSE_PER_PEER: Duration = Duration::from_millis(2);
 /// Reviews the topology whenever it changes, until the node ends.
 pub async fn follow_topology(cluster: Arc<Cluster>) {
     let Cluster { context, transport, sets, paths, .. } = &*cluster;
-    let (mut changes, mut dialing, mut introduced) =
-        (context.changes.subscribe(), DialTimers::default(), SentMemberIntroductions::default());
+    let (mut changes, mut dialing) = (context.changes.subscribe(), DialTimers::default());
     let note_every =
         (context.config.gossip.forget_after / 4).clamp(BUSY_JOB_TICK_EVERY, MEMBER_LAST_SEEN_UPDATE_EVERY);
     loop {
@@ -29,10 +28,6 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
         transport.serve_if_synced(&sets.node(), ACCESS_CONTROL_SET, now);
         let is_synced = sets.has_learnt_withdrawals() && transport.was_synced();
         transport.refresh_present_members(now);
-        let has_former_release = context.peers.links().any(|link| !link.is_quiet());
-        if has_former_release {
-            sets.introduce(&mut introduced, now);
-        }
         let next_dial = if transport.has_ended() { None } else { dialing.review(&cluster, now) };
         let due = earliest([
             next_publication,
@@ -41,7 +36,7 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
             (!is_synced && context.has_links()).then(|| next_busy_tick(now)),
             context.peers.links().any(|link| link.is_silent()).then(|| next_busy_tick(now)),
             // In a large cluster, links come and go with the traffic.
-            (has_former_release || !sets.node().is_full_mesh()).then(|| next_waiting_tick(now)),
+            (!sets.node().is_full_mesh()).then(|| next_waiting_tick(now)),
         ]);
         let due = due.into_iter().fold(wakeups::next_aligned_tick(now, note_every), Ord::min);
         let rested = clock::now()

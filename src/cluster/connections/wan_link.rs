@@ -100,22 +100,20 @@ fn best_transport(wan_link: &WanLink, packets: (u64, u64), now: Instant) -> Link
     link.pings.lock().network = network;
     let is_busy = link.is_busy(None, wan_link.conditions().is_thin, now);
     let mut gauge = wan_link.gauge.lock();
-    if link.is_quiet() {
-        let reading = LinkMeasurements {
-            id: link.id,
-            end: link.origin,
-            moved: None,
-            transport: link.transport,
-            // A placeholder: the gauge gets each round trip of a WAN link directly, when it is measured.
-            proof: LinkLivenessProof { answered: link.started, asked: link.started },
-            silent_since: None,
-            network,
-            packets: &|| Some(packets),
-            is_heard: true,
-            is_busy,
-        };
-        gauge.handle_reading(Some(reading), now);
-    }
+    let reading = LinkMeasurements {
+        id: link.id,
+        end: link.origin,
+        moved: None,
+        transport: link.transport,
+        // A placeholder: the gauge gets each round trip of a WAN link directly, when it is measured.
+        proof: LinkLivenessProof { answered: link.started, asked: link.started },
+        silent_since: None,
+        network,
+        packets: &|| Some(packets),
+        is_heard: true,
+        is_busy,
+    };
+    gauge.handle_reading(Some(reading), now);
     gauge.best_transport()
 }
 

@@ -35,7 +35,7 @@ pub enum WanControl {
     Pong(u64),
     /// A message of the replicated sets.
     Gossip(Message),
-    /// Asks the end that has dialled to dial again with QUIC. Protocol 7 does not have it.
+    /// Asks the end that has dialled to dial again with QUIC.
     WantQuic,
 }
 

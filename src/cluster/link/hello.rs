@@ -57,10 +57,7 @@ pub struct LinkHello {
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
 /// would not understand. Newer messages are then sent only on links that negotiated the version. `min` is the
 /// highest version of the release before, from which a cluster is upgraded node by node.
-pub const SUPPORTED_PROTOCOLS: ProtocolRange = ProtocolRange { min: 7, max: 8 };
-
-/// The first protocol version in which links carry membership messages, and need no periodic pings and digests.
-pub const FIRST_PROTOCOL_WITH_IDLE_LINKS: u16 = 8;
+pub const SUPPORTED_PROTOCOLS: ProtocolRange = ProtocolRange { min: 8, max: 9 };
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,9 +5,8 @@
 //! ```
 //! `hello`, `preamble` and `secure` do no I/O. Whatever bytes a peer sends, they do not panic, and
 //! they allocate no more than a stated limit. They know HELLO, but not the content of other frames. `handshake`
-//! runs them on a stream; `held` decides when to acknowledge delayed forwards. `gossip` encodes the
-//! messages of the replicated sets. `tls` is an alternative to the records of `secure`, and `identity` reads the
-//! names in its certificates.
+//! runs them on a stream; `held` decides when to acknowledge delayed forwards. `tls` is an alternative to the records of
+//! `secure`, and `identity` reads the names in its certificates.
 //!
 //! For example, node A dials node B. Both prove that they have the cookie, and B's HELLO says that it has A's messages
 //! up to number 41. A goes on with number 42, a publish of client `sensor` to `room/temp`.
@@ -17,7 +16,6 @@
 
 mod connection;
 mod error;
-mod gossip;
 mod handshake;
 mod held;
 mod hello;
@@ -30,15 +28,12 @@ mod tls;
 
 pub use connection::{Halves, TransportHandle, UnauthenticatedConnection};
 pub use error::{LinkError, MalformedWanFrame, decode_frame_body};
-pub use gossip::{GossipDecoder, GossipEncoder};
 pub use handshake::{
     Accepts, EstablishedStream, HandshakeError, LinkCredentials, decrypt_received_into, exchange_preambles,
     handshake_after_preambles, probe_peer_hello, shake_hands,
 };
 pub use held::ForwardAckThrottle;
-pub use hello::{
-    AdvertisedAddresses, FIRST_PROTOCOL_WITH_IDLE_LINKS, LinkHello, ProtocolRange, SUPPORTED_PROTOCOLS,
-};
+pub use hello::{AdvertisedAddresses, LinkHello, ProtocolRange, SUPPORTED_PROTOCOLS};
 pub use loss_probes::TailLossProbes;
 pub use pings::{LinkPingState, PingVerdict};
 pub use preamble::LinkSecurityPreamble;

@@ -69,8 +69,7 @@ impl PublishedLinkQuality {
 
     /// Encodes this entry as a value for the replicated set of links. Encoding cannot fail.
     pub fn value(&self) -> Vec<u8> {
-        // Protocol 7 ends the value with a flag that is never set.
-        postcard::to_stdvec(&(self, false)).unwrap_or_default()
+        postcard::to_stdvec(self).unwrap_or_default()
     }
 
     /// Returns whether pings on the link are answered.

@@ -97,10 +97,12 @@ fn a_link_counts_if_both_ends_publish_it() {
 }
 
 #[test]
-fn a_link_is_published_in_the_format_of_protocol_7() {
-    let (entry, value) = (link(LinkGrade::Poor), [1, 2, 0, 0]);
-    assert_eq!(entry.value(), value);
-    assert_eq!(PublishedLinkQuality::read(&PublishedLinkQuality::key(5), &value), Some((5, entry)));
+fn a_link_is_read_with_and_without_the_last_byte_of_protocol_8() {
+    let entry = link(LinkGrade::Poor);
+    assert_eq!(entry.value(), [1, 2, 0]);
+    for value in [&[1, 2, 0][..], &[1, 2, 0, 0]] {
+        assert_eq!(PublishedLinkQuality::read(&PublishedLinkQuality::key(5), value), Some((5, entry)));
+    }
 }
 
 /// A link with a ping every 500 ms, and its gauge with a reading every 100 ms.

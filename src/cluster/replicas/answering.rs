@@ -9,15 +9,14 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Observation, Status};
 
 use super::Replicas;
-use crate::backlog::UnclearedLosses;
 use crate::cluster::sets::SESSION_CLAIMS_SET;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
 use crate::cluster::wire::origin_id_of;
 use crate::custody::{
-    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, LossCountHandoverAnswer, MessagesNeededAnswer,
-    NeededBlocks, QuestionRoundPauseRange, RecoveryAnswer, RecoveryStage, ReplicaSummary, SafeToStopAnswer,
-    StateOnDisk, TakeoverAnswer,
+    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, MessagesNeededAnswer, NeededBlocks,
+    QuestionRoundPauseRange, RecoveryAnswer, RecoveryStage, ReplicaSummary, SafeToStopAnswer, StateOnDisk,
+    TakeoverAnswer,
 };
 use crate::machine::{clock, spawn};
 
@@ -65,7 +64,7 @@ impl Replicas {
             CustodyQuestion::Blocks(names) => self.answer_blocks(asker, names).write(),
             CustodyQuestion::Needs(name) => self.answer_needed_origins(asker, name).await.write(),
             CustodyQuestion::Heirs => self.answer_heirs().write(),
-            CustodyQuestion::Losses(unseen) => self.answer_losses(*unseen).write(),
+            CustodyQuestion::Reserved => WireCustodyAnswer::default(),
             CustodyQuestion::Claims => self.answer_claims(asker).write(),
         }
     }
@@ -202,15 +201,6 @@ impl Replicas {
                 || self.context.host.replicas().iter().any(is_of_ended),
             origins: self.streams.inherited_origins().iter().map(origin_id_of).collect(),
         }
-    }
-
-    fn answer_losses(&self, unseen: UnclearedLosses) -> LossCountHandoverAnswer {
-        let has_taken = !self.is_stopping();
-        if has_taken {
-            self.context.blocks().losses.inherit(unseen);
-            self.context.host.request_save();
-        }
-        LossCountHandoverAnswer { has_taken }
     }
 
     fn answer_claims(&self, asker: &IncarnationId) -> ClaimsAnswer {

@@ -8,7 +8,6 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::Replicas;
-use crate::cluster::link::FIRST_PROTOCOL_WITH_IDLE_LINKS;
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
     DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,
@@ -66,18 +65,6 @@ impl IncarnationLossEvidence {
             told.extend(last.map(|it| (of.name.clone(), it)));
         }
     }
-
-    /// Records how the replica of an incarnation has ended, from the older message that peers with protocol 7 send.
-    pub fn note_legacy_replica_end(
-        &self,
-        name: NodeName,
-        ReplicaEvidence { start, series, end }: ReplicaEvidence,
-    ) {
-        self.note(
-            IncarnationId { name, incarnation: start },
-            IncarnationEvidence { replica: Some((series, end)), ..IncarnationEvidence::default() },
-        );
-    }
 }
 
 impl Replicas {
@@ -98,16 +85,8 @@ impl Replicas {
             }
             if asker.name == *self.context.name_of_node() {
                 self.gaps.note(start, evidence);
-            } else if self.context.protocol_of(asker) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS) {
+            } else {
                 self.context.tell(asker, &CustodyMessage::StartEnded(start, evidence));
-            } else if let Some((series, end)) = evidence.replica.filter(|_| self.are_sessions_replicated()) {
-                self.context.tell(
-                    asker,
-                    &CustodyMessage::Evidence(
-                        start.name,
-                        ReplicaEvidence { start: start.incarnation, series, end },
-                    ),
-                );
             }
         }
     }

@@ -226,7 +226,7 @@ impl Replicas {
             }
             CustodyMessage::Routes(routes) => self.streams.handle_routes_reply(from, routes),
             CustodyMessage::RoomForRecords(bytes) => self.handle_history_capacity(from, bytes),
-            CustodyMessage::Reserved => {}
+            CustodyMessage::Reserved | CustodyMessage::Reserved2 => {}
             CustodyMessage::Accounted(found, disk) => {
                 lost_sessions::report_skipped_sessions_lost(&self.context, &self.sets, from, &found, &disk);
                 lost_sessions::report_sessions_lost_before(&self.context, &self.sets, from, &found)
@@ -237,7 +237,6 @@ impl Replicas {
             CustodyMessage::LostClaims(claims) => {
                 _ = lost_sessions::report_replaced_sessions_lost(&self.context, &claims)
             }
-            CustodyMessage::Evidence(of, evidence) => self.gaps.note_legacy_replica_end(of, evidence),
             CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {
                 let mut lost = self.sets.incarnations_of_node(&of);

@@ -7,7 +7,6 @@ use tokio::sync::watch;
 
 use super::Replicas;
 use crate::cluster::handover::{DrainTarget, preferred_node};
-use crate::cluster::link::FIRST_PROTOCOL_WITH_IDLE_LINKS;
 use crate::cluster::link_state::PathDelay;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
 use crate::cluster::wire::{FORMER_KEEPER_KEY, KEEPER_NAME_KEY, LAST_COMPLETE_REPLICA_KEY, WILLS_KEEPER_KEY};
@@ -188,9 +187,7 @@ impl Replicas {
 
     /// Tells a node whose replica is kept here how many bytes of its history records fit on this node.
     pub fn send_history_capacity(&self, to: &IncarnationId, bytes: usize) {
-        if self.context.protocol_of(to) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS) {
-            self.context.tell(to, &CustodyMessage::RoomForRecords(bytes as u64));
-        }
+        self.context.tell(to, &CustodyMessage::RoomForRecords(bytes as u64));
     }
 
     pub(super) fn handle_history_capacity(&self, from: &IncarnationId, bytes: u64) {

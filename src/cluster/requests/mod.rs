@@ -21,7 +21,6 @@ use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{sleep_until, timeout_at};
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::link::FIRST_PROTOCOL_WITH_IDLE_LINKS;
 use crate::cluster::membership::Peer;
 use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::transport::ClusterTransport;
@@ -215,10 +214,6 @@ impl InterNodeRequests {
         let (sender, mut response) = oneshot::channel();
         let pending = PendingRequestGuard { requests: self, key: (to.clone(), frame.id) };
         self.pending.lock().insert(pending.key.clone(), sender);
-        // A node of protocol 7 detects a repeated request only for a sink's rows, and would run any other request
-        // twice.
-        let may_repeat = request.class == RequestClass::Rows
-            || self.context.protocol_of(&to) >= Some(FIRST_PROTOCOL_WITH_IDLE_LINKS);
         let without_network = deadline.min(clock::now() + request.patience);
         let (mut changes, mut sent_on, mut repeat_at, mut give_up_at) =
             (self.context.changes.subscribe(), None, None, None);
@@ -235,9 +230,7 @@ impl InterNodeRequests {
             if deadline <= now {
                 return Err(NoResponseReason::Late);
             }
-            if sent_on.is_none_or(|sent_on| may_repeat && sent_on != way)
-                || repeat_at.is_some_and(|at| at <= now)
-            {
+            if sent_on.is_none_or(|sent_on| sent_on != way) || repeat_at.is_some_and(|at| at <= now) {
                 peer.send(&to, |out| append_skippable(out, request.class.request_frame_kind(), &frame));
                 (sent_on, repeat_at) = (Some(way), request.sink_rows_resend_timeout().map(|time| now + time));
             }

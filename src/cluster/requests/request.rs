@@ -1,4 +1,4 @@
-//! The trait for requests between nodes, and their encoding. Several formats exist for compatibility with protocol 7.
+//! The trait for requests between nodes, and their encoding. Several formats exist for compatibility with protocol 8.
 
 use std::time::Duration;
 

@@ -15,7 +15,6 @@ mod ended_starts;
 mod exclusive;
 mod health_watch;
 mod interest;
-mod introductions;
 mod loss_reports;
 mod own_routes;
 mod presence;
@@ -55,7 +54,6 @@ pub use interest::{
     ACCESS_CONTROL_SET, LINK_STATE_SET, REPLICATED_SET_SPECS, RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET,
     SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET, crosses_wan_links, is_set_shown_in_status,
 };
-pub use introductions::{MemberIntroduction, SentMemberIntroductions};
 use presence::EndedOrigins;
 pub(crate) use presence::{PossiblePublishOrigins, UnresolvedOrigins};
 pub use replication::{SetReplication, state_label};

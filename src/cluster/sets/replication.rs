@@ -25,7 +25,6 @@ use super::{ReplicatedSets, SetWatcher};
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
-use crate::cluster::link::GossipEncoder;
 use crate::cluster::membership::{Link, Peer, Peers};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::sites::WaitFor;
@@ -179,8 +178,7 @@ impl SetReplication {
             .iter()
             .map(|(incarnation_id, heads)| (incarnation_id.clone(), of_routes(heads)))
             .collect();
-        let open = if link.is_quiet() { Node::handle_quiet_link_up } else { Node::handle_link_up };
-        if !open(&mut self.node, link.incarnation_id.clone(), hello, now) {
+        if !self.node.handle_quiet_link_up(link.incarnation_id.clone(), hello, now) {
             return false;
         }
         // Wait for the routes of all members that the peer knows. A session may have moved from the peer to a third
@@ -264,7 +262,6 @@ impl SetReplication {
     ) -> EffectsAfterUnlock {
         let ClusterContext { peers, counters, .. } = context;
         let mut effects = EffectsAfterUnlock::default();
-        let mut encoder = GossipEncoder::default();
         loop {
             // A peer is told that this node has its routes only after they are in the trie.
             while let Some(event) = self.node.poll_event() {
@@ -277,7 +274,7 @@ impl SetReplication {
             } else if let Some(peer) = peers.find(&to.name) {
                 peer.send_on_link(&to, |out| {
                     let before = out.len();
-                    encoder.append(&message, out);
+                    append_small_frame(out, kind::GOSSIP, &message);
                     if matches!(message, Message::Delta(_)) {
                         counters.delta_bytes_out.inc_by((out.len() - before) as u64);
                     }

@@ -19,7 +19,6 @@ use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 
-use crate::backlog::trailing_field_or_default;
 use crate::machine::clock;
 pub(super) use vote::CLOCK_VOTERS_MAX;
 use vote::{ClockBallot, SAME_TIME_TOLERANCE_US, vote};
@@ -42,8 +41,7 @@ const PLAUSIBLE_UNIX_MICROS_MAX: u64 = 1 << 54;
 pub struct ClockReading {
     /// The node's cluster time, in microseconds since 1970.
     pub time_us: u64,
-    /// The node's wall clock offset, and how reliable its clocks are. Protocol 7 does not send this field.
-    #[serde(deserialize_with = "trailing_field_or_default")]
+    /// The node's wall clock offset, and how reliable its clocks are.
     pub state: ClockState,
 }
 

@@ -8,7 +8,6 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::chitchat::Spell;
 use rumormq_gossip::probe::MemberLiveness;
 use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
 
@@ -35,8 +34,6 @@ const REDIAL_SILENT_QUIC_AFTER: Duration = Duration::from_millis(1500);
 /// loss and no outage: TCP usually recovers sooner than a new connection would, and another path takes over meanwhile.
 /// The redial helps if a firewall has forgotten the connection.
 const REDIAL_LOSSY_TCP_AFTER: Duration = Duration::from_secs(7);
-/// For this long a datagram shows that its sender can be reached.
-const REACHABLE_AFTER_DATAGRAM_FOR: Duration = Duration::from_secs(2);
 /// For this long after a change of addresses, a silent link counts as broken, and the new addresses are tried often.
 const ADDRESS_CHANGE_REDIAL_PERIOD: Duration = Duration::from_secs(10);
 
@@ -302,9 +299,7 @@ impl ClusterTransport {
             .book()
             .changed(&incarnation_id.name)
             .is_some_and(|at| now < at + ADDRESS_CHANGE_REDIAL_PERIOD);
-        let spell = self
-            .heard(incarnation_id, now)
-            .filter(|spell| now.saturating_duration_since(spell.last) < REACHABLE_AFTER_DATAGRAM_FOR);
+        let heard_since = self.answers_since(incarnation_id);
         let (me, peer) =
             (&self.context.config.incarnation_id.name, self.context.peers.find(&incarnation_id.name));
         let link = peer.as_ref().and_then(|peer| peer.link());
@@ -323,7 +318,7 @@ impl ClusterTransport {
             may_lack_udp(link)
                 || silent_since(link).is_some_and(|since| match link.transport {
                     LinkTransport::Tcp if has_moved => now > since + REDIAL_SILENT_LINK_AFTER,
-                    LinkTransport::Tcp => should_redial_silent_link(since, vouched, spell, now),
+                    LinkTransport::Tcp => should_redial_silent_link(since, vouched, heard_since, now),
                     LinkTransport::Quic => now > since + REDIAL_SILENT_QUIC_AFTER,
                 })
         };
@@ -344,13 +339,13 @@ impl ClusterTransport {
                     .then_some(())?;
                 let status = DialTargetStatus {
                     urgency: DialUrgency::Reached,
-                    heard: spell.is_some(),
+                    heard: heard_since.is_some(),
                     held,
                     courtesy: courtesy / 2,
                 };
                 return Some(MemberDialTarget { address, status, plan: DialPlan::Change(wanted) });
             }
-            _ if spell.is_some() => (DialUrgency::Live, self.plan_for(best)),
+            _ if heard_since.is_some() => (DialUrgency::Live, self.plan_for(best)),
             _ if has_moved => (DialUrgency::Live, self.seed_plan()),
             // A member that is reached through relays is dialled rarely. An answered probe will show when a link may
             // work again.
@@ -362,7 +357,7 @@ impl ClusterTransport {
         };
         Some(MemberDialTarget {
             address,
-            status: DialTargetStatus { urgency, heard: spell.is_some(), held, courtesy },
+            status: DialTargetStatus { urgency, heard: heard_since.is_some(), held, courtesy },
             plan,
         })
     }
@@ -389,10 +384,15 @@ impl ClusterTransport {
 /// Returns whether to replace a link that has not answered since `answered`. The system repeats lost packets at longer
 /// and longer intervals, so after an outage a new connection is faster. If nothing suggests that the peer can be
 /// reached, the present link may as well wait.
-fn should_redial_silent_link(answered: Instant, vouched: bool, spell: Option<Spell>, now: Instant) -> bool {
+fn should_redial_silent_link(
+    answered: Instant,
+    vouched: bool,
+    heard_since: Option<Instant>,
+    now: Instant,
+) -> bool {
     let silence = now.saturating_duration_since(answered);
-    let there = vouched || spell.is_some_and(|spell| spell.last > answered + REDIAL_SILENT_LINK_AFTER / 2);
-    let lossy = spell.is_some_and(|spell| spell.since <= answered);
+    let there = vouched || heard_since.is_some();
+    let lossy = heard_since.is_some_and(|since| since <= answered);
     there && silence > if lossy { REDIAL_LOSSY_TCP_AFTER } else { REDIAL_SILENT_LINK_AFTER }
 }
 
@@ -404,18 +404,18 @@ mod tests {
     fn a_link_is_replaced_soon_after_a_cut_and_late_if_packets_are_lost() {
         let start = Instant::now();
         let at = |ms| start + Duration::from_millis(ms);
-        let spell = |since, last| Some(Spell { since: at(since), last: at(last) });
+        let heard = |since| Some(at(since));
         // The last answer came after 10 s.
-        let mute = |vouched, spell, ms| should_redial_silent_link(at(10_000), vouched, spell, at(ms));
+        let mute = |vouched, heard, ms| should_redial_silent_link(at(10_000), vouched, heard, at(ms));
         assert!(!mute(false, None, 20_000), "nobody is there");
         assert!(
             !mute(true, None, 12_000) && mute(true, None, 12_001),
             "others have answers, datagrams are blocked"
         );
-        assert!(!mute(false, spell(11_900, 12_000), 12_000), "the way was cut and is free again");
-        assert!(mute(false, spell(11_900, 12_000), 12_001));
-        assert!(!mute(true, spell(0, 16_900), 17_000), "datagrams came all the time");
-        assert!(mute(true, spell(0, 16_900), 17_001));
-        assert!(mute(false, spell(0, 16_900), 17_001));
+        assert!(!mute(false, heard(11_900), 12_000), "the way was cut and is free again");
+        assert!(mute(false, heard(11_900), 12_001));
+        assert!(!mute(true, heard(0), 17_000), "datagrams came all the time");
+        assert!(mute(true, heard(0), 17_001));
+        assert!(mute(false, heard(0), 17_001));
     }
 }

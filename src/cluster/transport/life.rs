@@ -75,7 +75,6 @@ impl ClusterTransport {
             seeds: self.gossip_seeds(),
             gossip_interval: self.context.config.gossip_interval,
             phi: self.context.config.phi,
-            initial_interval: self.context.config.gossip_interval,
             forget_after: self.context.config.gossip.forget_after,
             silent: true,
             keys: self.secrets.read().keys.clone(),

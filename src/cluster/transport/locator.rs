@@ -110,13 +110,6 @@ impl NodeAddressTracker {
         Arc::new(GossipSocket { socket, redirections: self.redirections.clone(), sent })
     }
 
-    /// Returns the address from which membership gossip sees the datagrams of a member come.
-    pub(super) fn sender(&self, member: &IncarnationId) -> Option<SocketAddr> {
-        let advertised = self.context.members.address_of(member)?;
-        let first = *self.book().gossip_addresses(&member.name, advertised).first()?;
-        Some(self.redirections.sender(first))
-    }
-
     /// Returns the address of a member to save for the next start. An `advertised` host name is kept while it resolves
     /// to where the member was seen. An address that has `worked` is replaced only by another working one, or by one
     /// that the operator has configured.

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
-use rumormq_gossip::chitchat::{Membership, Spell};
+use rumormq_gossip::chitchat::Membership;
 use rumormq_gossip::probe::{MemberLiveness, NetworkConditions};
 use tokio::time::error::Elapsed;
 
@@ -60,25 +60,8 @@ impl ClusterTransport {
         self.membership.read().iter().for_each(|membership| membership.handle_message(from, message));
     }
 
-    /// Returns whether datagrams of a member arrive.
-    pub(crate) fn hears(&self, member: &IncarnationId, now: Instant) -> bool {
-        self.heard(member, now).is_some_and(|spell| now.saturating_duration_since(spell.last).as_secs() == 0)
-    }
-
-    /// Returns the latest unbroken period in which a member has answered probes. For a member of release 0.1.2, that is
-    /// the period in which its datagrams have arrived.
-    pub(super) fn heard(&self, member: &IncarnationId, now: Instant) -> Option<Spell> {
-        if self.health(member).is_some() {
-            return Some(Spell { since: self.membership.read().as_ref()?.answers_since(member)?, last: now });
-        }
-        let address = self.locator.sender(member)?;
-        self.membership.read().as_ref()?.heard(address)
-    }
-
-    /// Sends the heartbeats that nodes of release 0.1.2 need mainly to `neighbours`, because this node's datagrams do
-    /// not reach all members.
-    pub(crate) fn set_legacy_heartbeat_peers(&self, neighbours: &[&IncarnationId]) {
-        let addresses = neighbours.iter().filter_map(|it| self.context.members.address_of(it)).collect();
-        self.membership.read().as_ref().inspect(|membership| membership.set_neighbours(addresses));
+    /// Returns the time since which a member answers datagrams, unless the last ones were unanswered.
+    pub(crate) fn answers_since(&self, member: &IncarnationId) -> Option<Instant> {
+        self.membership.read().as_ref()?.answers_since(member)
     }
 }

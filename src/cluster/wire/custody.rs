@@ -11,10 +11,9 @@ use serde::{Deserialize, Serialize};
 
 use super::forward::PublishNumberAndStamp;
 use super::held::WireCustodyAnswer;
-use crate::backlog::UnclearedLosses;
 use crate::custody::{
-    CatchUpRequest, RecoveredIncarnations, ReplicaEvidence, ReplicaNumber, SessionStreamPosition,
-    StateOnDisk, StreamReadReply, SupersededDiskData,
+    CatchUpRequest, RecoveredIncarnations, ReplicaNumber, SessionStreamPosition, StateOnDisk,
+    StreamReadReply, SupersededDiskData,
 };
 use crate::message::PortableMessage;
 
@@ -87,9 +86,8 @@ pub enum CustodyMessage {
     /// These clients had sessions with these claims on an incarnation that is lost. The receiver owns their current
     /// sessions.
     LostClaims(Vec<(String, Stamp)>),
-    /// The sender's knowledge of a replica of the named node. It is sent before the answer to a question about that
-    /// node.
-    Evidence(NodeName, ReplicaEvidence),
+    /// See [`CustodyMessage::Reserved`].
+    Reserved2,
     /// No disk and no replica has the named node's sessions. The receiver reports the messages it kept for them as
     /// lost.
     SessionsLost(NodeName),
@@ -99,13 +97,12 @@ pub enum CustodyMessage {
     /// The last incarnations of members whose routes are not known. It is sent before an answer that names these
     /// members.
     LastStarts(Vec<IncarnationId>),
-    /// Defers `WantBlock`: the sender has the block, but first forwards its messages to the receiver. Not in protocol
-    /// 7.
+    /// Defers `WantBlock`: the sender has the block, but first forwards its messages to the receiver.
     BlockLater(u64),
-    /// The keeper has room for only this many bytes of records in the receiver's replica. Not in protocol 7.
+    /// The keeper has room for only this many bytes of records in the receiver's replica.
     RoomForRecords(u64),
     /// How an incarnation has ended, and which replica it had. It is sent for each known incarnation of the node in
-    /// question, and replaces `Evidence` after protocol 7.
+    /// question.
     StartEnded(IncarnationId, crate::custody::IncarnationEvidence),
 }
 
@@ -127,8 +124,8 @@ pub enum CustodyQuestion {
     Needs(NodeName),
     /// The sender asks for which ended origins the receiver holds undelivered messages.
     Heirs,
-    /// The sender leaves, and the receiver shows these losses in its place. Only protocol 7 sends this.
-    Losses(UnclearedLosses),
+    /// Never sent. It keeps the number of the following variant.
+    Reserved,
     /// The sender's process was suspended, and has to catch up on all claims on sessions.
     Claims,
 }

@@ -7,8 +7,8 @@ use rumormq_gossip::NodeName;
 use serde::{Deserialize, Serialize};
 
 use crate::custody::{
-    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, LossCountHandoverAnswer, MessagesNeededAnswer,
-    NeededBlocks, RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer,
+    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, MessagesNeededAnswer, NeededBlocks, RecoveryAnswer,
+    SafeToStopAnswer, TakeoverAnswer,
 };
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
@@ -118,16 +118,6 @@ impl CustodyAnswer for NeededBlocks {
 
     fn read(held: WireCustodyAnswer) -> NeededBlocks {
         NeededBlocks(held.numbers)
-    }
-}
-
-impl CustodyAnswer for LossCountHandoverAnswer {
-    fn write(self) -> WireCustodyAnswer {
-        WireCustodyAnswer { is_busy: !self.has_taken, ..WireCustodyAnswer::default() }
-    }
-
-    fn read(held: WireCustodyAnswer) -> LossCountHandoverAnswer {
-        LossCountHandoverAnswer { has_taken: !held.is_busy }
     }
 }
 

@@ -1,4 +1,4 @@
-//! The types of frames. Earlier protocols have used 18, 19 and 22.
+//! The types of frames. Earlier protocols have used 18, 19, 22 and 26.
 
 /// The node and its position in the streams of forwards. The first frame.
 pub const HELLO: u8 = 1;
@@ -34,8 +34,6 @@ pub const LETTER: u8 = 24;
 pub const LETTER_ACK: u8 = 25;
 /// Routed frames, packed as [records](crate::cluster::hop). An empty body resets the decoder.
 pub const RECORDS: u8 = 32;
-/// Addresses of members that gossip does not tell. May be skipped.
-pub const INTRODUCTIONS: u8 = 26;
 /// A request with rows for a sink. [`ANSWER`] answers it. May be skipped.
 pub const CALL: u8 = 29;
 /// Any other [request](crate::cluster::requests). May be skipped.
@@ -44,10 +42,9 @@ pub const QUESTION: u8 = 30;
 pub const ANSWER: u8 = 31;
 /// Looks for an idle member of a group or a queue, or offers one.
 pub const REBALANCE: u8 = 33;
-/// A message of the membership protocol. Protocol 7 does not have it.
+/// A message of the membership protocol.
 pub const MEMBERSHIP: u8 = 34;
-/// A piece of the chunked [streams](crate::cluster::hop) of a slow link. An empty body resets the decoder. Protocol 7
-/// does not have it.
+/// A piece of the chunked [streams](crate::cluster::hop) of a slow link. An empty body resets the decoder.
 pub const CHUNKS: u8 = 35;
-/// Asks the end that has dialled to dial again with QUIC. Protocol 7 does not have it.
+/// Asks the end that has dialled to dial again with QUIC.
 pub const WANT_QUIC: u8 = 36;

@@ -38,12 +38,9 @@ impl TrafficPurpose {
             || Some(LinkFrame::parse(relay::read::<ReliableFrameHead>(frame.body)?.1).ok()??.0.kind);
         let kind = if frame.kind == kind::LETTER { enclosed().unwrap_or(kind::LETTER) } else { frame.kind };
         match kind {
-            kind::HELLO
-            | kind::PING
-            | kind::PONG
-            | kind::GOODBYE
-            | kind::INTRODUCTIONS
-            | kind::MEMBERSHIP => TrafficPurpose::Membership,
+            kind::HELLO | kind::PING | kind::PONG | kind::GOODBYE | kind::MEMBERSHIP => {
+                TrafficPurpose::Membership
+            }
             kind::GOSSIP | kind::FAR_GOSSIP => TrafficPurpose::Repair,
             kind::HANDOVER | kind::LETTER | kind::LETTER_ACK => TrafficPurpose::Replicas,
             kind::QUESTION | kind::ANSWER => TrafficPurpose::Queries,

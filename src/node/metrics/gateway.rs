@@ -65,7 +65,6 @@ pub(in crate::node) fn targets(cluster: &Cluster) -> Vec<TargetGroup> {
     let mut members = cluster.sets.http_addresses();
     members.extend(cluster.sets.missing_members().into_iter().map(|name| (name, None)));
     let hosts = cluster.transport.known_peers().into_iter().map(|it| (it.name, it.address)).collect_map();
-    let old = cluster.sets.members_on_previous_release();
     // An address is its own if no other machine can have it. This must not depend on whether the member is alive.
     let is_own = |name: &NodeName, address: &str| match is_loopback(address) {
         true => hosts.get(name).is_some_and(|it| is_loopback(it)),
@@ -75,7 +74,6 @@ pub(in crate::node) fn targets(cluster: &Cluster) -> Vec<TargetGroup> {
         cluster.transport.hints_of(name).was_linked
             || cluster.context.is_far(name)
             || !cluster.sets.is_full_mesh()
-            || old.contains(name)
     };
     let group = |(name, address): (NodeName, Option<String>)| {
         let address = address.filter(|it| name == *me || is_own(&name, it));

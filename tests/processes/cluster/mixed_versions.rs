@@ -39,7 +39,7 @@ fn start_mixed(command: &str) -> [Process; 3] {
     let old = launch("n2").command(command).join(one.cluster_addr()).start();
     let three = launch("n3").join(old.cluster_addr()).start();
     await_converged(&[&one, &old, &three]);
-    assert!(one.has_logged(&["link up", "n2@", "protocol=7"]));
+    assert!(one.has_logged(&["link up", "n2@", "protocol=8"]));
     [one, old, three]
 }
 
@@ -314,7 +314,7 @@ fn both_nodes_report_that_they_have_no_common_version() {
     let one = Launch::new("n1").start();
     let two = Launch::new("n2").join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
-    for (node, min, max) in [(&one, 98, 99), (&two, 5, 6)] {
+    for (node, min, max) in [(&one, 98, 99), (&two, 6, 7)] {
         let mut stream = greet(node, ProtocolRange { min, max });
         // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
         let mut answer = Vec::new();
@@ -328,7 +328,7 @@ fn both_nodes_report_that_they_have_no_common_version() {
     let own = format!("this node {} to {}", SUPPORTED_PROTOCOLS.min, SUPPORTED_PROTOCOLS.max);
     one.logs(&["WARN", &format!("the peer speaks protocol 98 to 99, {own}")]);
     assert!(!one.has_logged(&["upgrade the peer"]));
-    two.logs(&["WARN", &format!("protocol 5 to 6, {own}; upgrade the peer one release at a time")]);
+    two.logs(&["WARN", &format!("protocol 6 to 7, {own}; upgrade the peer one release at a time")]);
     await_converged(&[&one, &two]);
     let mut client = subscriber(&two, "c", &["t"], Q1);
     time_of_puback(&mut connect(&one, "p"), "t", "x");

@@ -1,7 +1,6 @@
 //! Keeps the members in step: chitchat says which exist, the detector which are alive, and the observer reports both.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddr;
 use std::time::Instant;
 
 use ::chitchat::{Chitchat, ChitchatId, NodeState};
@@ -71,14 +70,15 @@ impl MembershipDriver {
             .keys()
             .filter(|id| self.health(**id) != MemberLiveness::Dead)
             .chain(self.ways.keys());
-        let receivers = running.filter(|id| self.heartbeats.health(**id).is_none());
-        self.pushes
-            .handle_receivers(receivers.map(|id| (*id, self.ways.get(id).map(|(_, way)| *way))).collect());
-        let contacted =
-            self.members.iter().filter(|(id, _)| self.heartbeats.health(**id) != Some(MemberLiveness::Dead));
+        let receivers = running.map(|id| (*id, self.ways.get(id).map(|(_, way)| *way))).collect();
+        self.pushes.handle_receivers(receivers);
         let is_alone =
             self.ways.is_empty() && self.members.keys().all(|id| self.health(*id) == MemberLiveness::Dead);
-        self.seeds.handle_members(&contacted.map(|(_, member)| member.address).collect(), is_alone, now);
+        self.seeds.handle_members(
+            &self.members.values().map(|member| member.address).collect(),
+            is_alone,
+            now,
+        );
     }
 
     fn add_members(&mut self, states: &[(MemberId, IncarnationId, &NodeState)], now: Instant) {
@@ -87,16 +87,11 @@ impl MembershipDriver {
         let newest: BTreeMap<_, _> =
             states.iter().map(|(id, incarnation_id, _)| (&incarnation_id.name, *id)).collect();
         for (id, incarnation_id, state) in states.iter().filter(|(id, ..)| *id != self.me) {
-            let ChitchatId { generation_id, gossip_advertise_addr: address, .. } = *state.chitchat_id();
             self.members.entry(*id).or_insert_with(|| KnownMember {
                 incarnation_id: incarnation_id.clone(),
-                address,
+                address: state.chitchat_id().gossip_advertise_addr,
                 trickles: Default::default(),
             });
-            if !generation::answers_probes(generation_id) {
-                self.heartbeats.handle_heartbeat(*id, (generation_id, state.heartbeat().into()), now);
-                continue;
-            }
             detector.handle_member(*id, now);
             detector.handle_way(*id, self.ways.get(id).map(|(_, way)| *way), now);
             if newest.get(&incarnation_id.name) != Some(id) {
@@ -128,7 +123,6 @@ impl MembershipDriver {
             if observation.liveness == Liveness::Forgotten {
                 let id = MemberId::of(&observation.replica);
                 self.members.remove(&id);
-                self.heartbeats.forget(id);
                 self.shared.detector().forget(id);
             }
             permit.send(observation);
@@ -137,19 +131,6 @@ impl MembershipDriver {
 
     fn health(&self, id: MemberId) -> MemberLiveness {
         let own = (id == self.me).then_some(MemberLiveness::Alive);
-        own.or(self.shared.detector().health(id)).or(self.heartbeats.health(id)).unwrap_or_default()
-    }
-
-    /// Returns the addresses for a round of [heartbeats](crate::chitchat::heartbeats). Each node has its own order.
-    pub(super) fn heartbeat_partners(&mut self, now: Instant) -> Vec<SocketAddr> {
-        let running = self.members.iter().filter(|(id, _)| self.health(**id) != MemberLiveness::Dead);
-        let ordered: BTreeMap<_, _> =
-            running.map(|(id, it)| (id.hash_with(self.me.number()), it.address)).collect();
-        self.is_stale = true;
-        self.heartbeats.handle_round(
-            &Vec::from_iter(ordered.into_values()),
-            &self.shared.neighbours.borrow(),
-            now,
-        )
+        own.or(self.shared.detector().health(id)).unwrap_or_default()
     }
 }

@@ -11,7 +11,7 @@ use tokio::sync::Notify;
 
 use super::Peer;
 use crate::cluster::hop::HopQueue;
-use crate::cluster::link::{FIRST_PROTOCOL_WITH_IDLE_LINKS, LinkPingState};
+use crate::cluster::link::LinkPingState;
 use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
 use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters};
 use crate::cluster::wire::relay::RoutedHead;
@@ -192,11 +192,6 @@ impl Link {
     /// Returns whether a ping has got no answer in time.
     pub fn is_silent(&self) -> bool {
         self.pings.lock().silent_since().is_some()
-    }
-
-    /// Returns whether the peer does without periodic pings and digests. One of release 0.1.2 needs them.
-    pub fn is_quiet(&self) -> bool {
-        self.protocol >= FIRST_PROTOCOL_WITH_IDLE_LINKS
     }
 
     /// Returns when the peer last answered.

@@ -59,7 +59,7 @@ impl Peer {
     /// unless a backlog is being sent, with progress, over a link that may have little bandwidth.
     pub(in crate::cluster) fn blocks_in_slow_transfer(&self, now: Instant) -> Vec<u64> {
         let mut state = self.state.lock();
-        let link = state.link.as_ref().filter(|link| link.is_quiet());
+        let link = state.link.as_ref();
         let advances =
             link.is_some_and(|link| now < state.acknowledged.max(link.started) + STREAM_PROGRESS_ACK_TIMEOUT);
         if !advances
