@@ -75,6 +75,11 @@ impl<D> NetworkEmulator<D> {
         }
     }
 
+    /// Changes the network. Frames that wait are sent at the new rate.
+    pub fn set_profile(&mut self, profile: NetworkProfile) {
+        self.channel.profile = profile;
+    }
+
     /// Changes the share of frames that are lost.
     pub fn set_loss(&mut self, percent: f64) {
         self.channel.profile.loss_percent = percent;

@@ -14,8 +14,11 @@ const ACK_DELAY: Duration = Duration::from_millis(40);
 const FIRST_RTO: Duration = Duration::from_secs(1);
 const RTO_MIN: Duration = Duration::from_millis(200);
 const RTO_MAX: Duration = Duration::from_secs(120);
-/// The timeouts in a row after which a handshake fails, and an open connection.
-const SYN_RETRIES: u32 = 7;
+/// The SYNs that are repeated before the timeout begins to double (`tcp_syn_linear_timeouts`, since Linux 6.5).
+const SYN_LINEAR_TIMEOUTS: u32 = 4;
+/// The repeats after which a connection fails: of a SYN, of its answer, and of data.
+const SYN_RETRIES: u32 = SYN_LINEAR_TIMEOUTS + 6;
+const SYN_ACK_RETRIES: u32 = 5;
 const TCP_DATA_RETRIES: u32 = 21;
 /// The congestion window at first and at most, in segments.
 const INITIAL_CONGESTION_WINDOW: f64 = 10.0;
@@ -65,13 +68,13 @@ impl TcpSegment {
 
 /// One end of a connection. `handle_*` takes input, `poll_*` gives output.
 pub(super) struct EmulatedTcp {
-    dials: bool,
     sender: SendHalf,
     receiver: ReceiveHalf,
 }
 
 #[derive(Default)]
 struct SendHalf {
+    dials: bool,
     /// The contents of the segments that were never sent.
     unsent: VecDeque<Vec<u8>>,
     next: u64,
@@ -102,12 +105,13 @@ struct ReceiveHalf {
 impl EmulatedTcp {
     pub fn new(dials: bool) -> EmulatedTcp {
         let sender = SendHalf {
+            dials,
             unsent: [Vec::new()].into(),
             window: INITIAL_CONGESTION_WINDOW,
             slow_start_threshold: CONGESTION_WINDOW_MAX,
             ..SendHalf::default()
         };
-        EmulatedTcp { dials, sender, receiver: ReceiveHalf::default() }
+        EmulatedTcp { sender, receiver: ReceiveHalf::default() }
     }
 
     /// Queues bytes, or the end of the stream if there are none. Bytes that have to wait share segments.
@@ -184,11 +188,13 @@ impl EmulatedTcp {
 
     /// Returns whether this end still waits for the first SYN.
     pub fn is_listening(&self) -> bool {
-        !self.dials && self.receiver.next == 0
+        !self.sender.dials && self.receiver.next == 0
     }
 
     pub fn has_timed_out(&self) -> bool {
-        self.sender.timeouts > if self.sender.is_open { TCP_DATA_RETRIES } else { SYN_RETRIES }
+        let SendHalf { timeouts, is_open, dials, .. } = self.sender;
+        let of_handshake = if dials { SYN_RETRIES } else { SYN_ACK_RETRIES };
+        timeouts > if is_open { TCP_DATA_RETRIES } else { of_handshake }
     }
 
     /// Returns whether both directions have arrived completely.
@@ -257,12 +263,18 @@ impl SendHalf {
         }
     }
 
-    /// Returns the retransmission timeout. The first retransmission stands for a tail loss probe, so it doubles nothing.
+    /// Returns the retransmission timeout.
     fn timeout(&self) -> Duration {
         let base =
             self.round_trip.map_or(FIRST_RTO, |(smoothed, variation)| smoothed + RTO_MIN.max(4 * variation));
-        // Links set `TCP_THIN_LINEAR_TIMEOUTS`, which delays the backoff while few segments are outstanding.
-        let is_thin = self.is_open && self.in_flight.len() + self.lost.len() < 4;
-        (base * (1 << self.timeouts.saturating_sub(if is_thin { 6 } else { 1 }))).min(RTO_MAX)
+        let without_doubling = match (self.is_open, self.dials) {
+            (false, true) => SYN_LINEAR_TIMEOUTS,
+            (false, false) => 0,
+            // Links set `TCP_THIN_LINEAR_TIMEOUTS`, which delays the backoff while few segments are outstanding.
+            (true, _) if self.in_flight.len() + self.lost.len() < 4 => 6,
+            // The first retransmission stands for a tail loss probe.
+            (true, _) => 1,
+        };
+        (base * (1 << self.timeouts.saturating_sub(without_doubling))).min(RTO_MAX)
     }
 }

@@ -130,6 +130,29 @@ fn retransmissions_back_off_and_end_after_a_quarter_of_an_hour() {
 }
 
 #[test]
+fn a_syn_is_repeated_as_by_linux() {
+    let mut bench = Bench::new(NetworkProfile { loss_percent: 100.0, ..named("lan") });
+    bench.network.connect(bench.now, (2, 1), 0);
+    let mut seconds = Vec::new();
+    while let Some(at) = bench.network.poll_timeout() {
+        seconds.extend(bench.network.take_sent().get(&2).map(|_| bench.now.as_secs()));
+        bench.now = bench.now.max(at);
+        bench.network.poll(bench.now, |_, _| true);
+    }
+    assert_eq!((seconds, bench.now.as_secs()), (vec![0, 1, 2, 3, 4, 5, 7, 11, 19, 35, 67], 131));
+}
+
+#[test]
+fn a_stream_goes_on_at_the_rate_of_a_new_network() {
+    let mut bench = Bench::connected(named("lan"));
+    bench.network.set_profile(lossless("narrow"));
+    let began = bench.now;
+    bench.network.write(began, 0, &[0; 334]);
+    assert_eq!(bench.run(), [EmulatorOutput::Stream(1, StreamEvent::Received(vec![0; 334]))]);
+    assert!(bench.now - began >= Duration::from_millis(200));
+}
+
+#[test]
 fn a_stream_that_both_ends_finish_is_removed() {
     let mut bench = Bench::connected(lossless("radio"));
     for id in [0, 1] {

@@ -16,6 +16,7 @@
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
 //! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`convergence`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`disturbances`] | changes a slow network under load, and checks that the traffic returns to its idle level |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`readings`] | are a steady load for such tests |
 //! | [`poison_isolation_time`] | runs each history in a process of its own, so that a seed repeats it |
@@ -33,6 +34,7 @@ mod convergence;
 mod custody;
 mod decisions;
 mod device;
+mod disturbances;
 mod edges;
 mod endings;
 mod features;

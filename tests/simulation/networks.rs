@@ -31,7 +31,7 @@ fn lossy_lan() -> NetworkProfile {
 }
 
 /// Returns a cluster that has converged half a minute ago.
-fn settled(seed: u64, network: NetworkProfile) -> Script {
+pub fn settled(seed: u64, network: NetworkProfile) -> Script {
     let mut script = Script::on_network(seed, network.nodes.into(), network, 2 * MINUTE);
     script.nodes.world.run(MINUTE / 2);
     script
@@ -100,18 +100,18 @@ fn carry(script: &mut Script, load: Load, patience: Millis) -> Vec<Millis> {
     println!(
         "all nodes have sent {} kbit/s; wills: {}; deaths: {deaths:?}",
         8 * bytes / time,
-        readings.wills
+        readings.wills.len()
     );
     assert!(!delays.is_empty());
     println!(
         "delays at 50, 95 and 100 %: {:?} ms",
         [50, 95, 100].map(|percent| percentile(&delays, percent))
     );
-    assert!(readings.is_complete() && readings.wills == 0 && deaths.is_empty());
+    assert!(readings.is_complete() && readings.wills.is_empty() && deaths.is_empty());
     delays
 }
 
-fn percentile(sorted: &[Millis], percent: usize) -> Millis {
+pub fn percentile(sorted: &[Millis], percent: usize) -> Millis {
     sorted[(sorted.len() * percent).div_ceil(100) - 1]
 }
 

@@ -38,7 +38,10 @@ pub struct Readings {
     pub acknowledged: BTreeSet<ReadingId>,
     /// The delay of each reading that has arrived.
     pub delays: BTreeMap<ReadingId, Millis>,
-    pub wills: usize,
+    /// The node of each sensor whose will has arrived.
+    pub wills: Vec<HostId>,
+    /// The time by which the last reading is due.
+    pub ends: Millis,
     /// The number of sensors that have connected, and of those that have an answer to each of their publishes.
     connected: usize,
     finished: usize,
@@ -64,6 +67,8 @@ impl Readings {
                 .within(CLIENTS, || tokio::spawn(async { sensor.await.expect("a sensor stays connected") }));
             script.awaits("CONNACK", 30_000, |_| readings.lock().connected > earlier);
         }
+        // A sensor notices the beginning within a second.
+        readings.lock().ends = script.nodes.world.now() + 1000 + load.every + load.lasts;
         readings.lock().has_begun = true;
         readings
     }
@@ -91,7 +96,7 @@ async fn subscribe(readings: Arc<Mutex<Readings>>) -> io::Result<()> {
                 Packet::Publish(publish) => {
                     match serde_json::from_slice::<(HostId, Millis, &str)>(publish.payload) {
                         Ok((node, due, _)) => _ = readings.lock().delays.entry((node, due)).or_insert(now() - due),
-                        Err(_) => readings.lock().wills += 1,
+                        Err(_) => readings.lock().wills.push(serde_json::from_slice(publish.payload)?),
                     }
                     connection.send(Packet::PubAck(mqtt::ack(publish.packet_id.expect("QoS 1")))).await?;
                 }
@@ -103,9 +108,9 @@ async fn subscribe(readings: Arc<Mutex<Readings>>) -> io::Result<()> {
 
 /// Publishes all readings of one sensor. Readings wait while too many are unacknowledged, which counts as their delay.
 async fn publish(node: HostId, load: Load, readings: Arc<Mutex<Readings>>) -> io::Result<()> {
-    let (id, topic) = (format!("sensor{node}"), format!("readings/{node}"));
+    let (id, topic, will) = (format!("sensor{node}"), format!("readings/{node}"), node.to_string());
     let login =
-        Login { id: &id, version: ProtocolVersion::V500, lasts: false, will: Some(("wills", "gone", None)) };
+        Login { id: &id, version: ProtocolVersion::V500, lasts: false, will: Some(("wills", &will, None)) };
     let (mut connection, _) = Connection::open(node, login).await?;
     readings.lock().connected += 1;
     let (mut pings, mut random) = (interval(PING_EVERY), Random::of(now(), node as u64));

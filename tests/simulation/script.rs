@@ -257,6 +257,13 @@ impl Client {
         );
     }
 
+    /// Like [`Client::retain`], for any bytes and with QoS 0.
+    pub fn retain_bytes(&self, topic: &'static str, payload: &'static [u8]) {
+        let empty = mqtt::publish(topic, "", QoS::AtMostOnce, PacketId::MIN);
+        let order = Order::Send(Packet::Publish(Publish { retain: true, payload, ..empty }));
+        assert!(self.orders.send(order).is_ok(), "the client is disconnected");
+    }
+
     /// Subscribes, and does not wait.
     pub fn add_filter(&self, filter: &'static str) {
         let order = Order::Subscribe { filter, no_local: false };

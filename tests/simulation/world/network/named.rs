@@ -20,6 +20,11 @@ impl Network {
         self.emulator = Some(NetworkEmulator::new(profile, self.random.number()));
     }
 
+    /// Moves the nodes to another named network. Their connections stay.
+    pub fn change_to(&mut self, profile: NetworkProfile) {
+        self.with_emulator(|emulator, _| emulator.set_profile(profile));
+    }
+
     /// Changes the loss of the named network.
     pub fn set_loss(&mut self, percent: f64) {
         self.with_emulator(|emulator, _| emulator.set_loss(percent));

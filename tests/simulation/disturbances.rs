@@ -1,0 +1,294 @@
+//! Networks that change while every node sends readings. All nodes have default settings, and each test prints its figures.
+//!
+//! | event | what happens |
+//! |---|---|
+//! | `leave` | The cluster has run on `lan`. Then the network becomes the slow one. |
+//! | `fades` | The whole channel is dead for 1 to 4 s, every 10 to 20 s. |
+//! | `ferry` | The last node is in range for 20 s in every 2 minutes. |
+//! | `picture` | A client retains 100 kB of random bytes. |
+//! | `newcomer` | A node joins a cluster that retains 1,000 messages of 5 kB. |
+//!
+//! The rule: when a disturbance has ended and the waiting messages have arrived, traffic is back at its idle level within a
+//! minute. Meanwhile, the nodes do not overload the channel, and take no running node for dead.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use rumormq::emulation::NetworkProfile;
+use support::random::Random;
+
+use crate::isolation::isolated;
+use crate::networks::{MINUTE, deaths_until, named, percentile, settled};
+use crate::nodes::name_of;
+use crate::readings::{Load, Readings};
+use crate::script::Script;
+use crate::world::{HostId, Millis};
+
+/// The share of the channel that the nodes may offer over any half minute, and the share that idle nodes may use.
+const OFFERED_MAX: f64 = 1.1;
+const IDLE_MAX: f64 = 0.2;
+/// The seconds over which a share of the channel is taken.
+const WINDOW: usize = 30;
+/// The most copies of retained data for each receiver.
+const COPIES_MAX: f64 = 1.5;
+
+/// A cluster on a shared channel, with the measurements of one run.
+struct Trial {
+    script: Script,
+    network: NetworkProfile,
+    random: Random,
+    readings: Option<Arc<Mutex<Readings>>>,
+    /// The bytes that all nodes have offered in each second.
+    offered: Vec<u64>,
+    /// Each node that has shown a member as dead, with that member.
+    deaths: BTreeSet<(HostId, String)>,
+    findings: Vec<String>,
+}
+
+impl Trial {
+    /// Starts a cluster on `first`. It is judged by `network`.
+    fn start(seed: u64, first: NetworkProfile, network: NetworkProfile) -> Trial {
+        let script = settled(seed, NetworkProfile { nodes: network.nodes, ..first });
+        let (readings, offered, deaths, findings) = Default::default();
+        Trial { script, network, random: Random::of(seed, 0), readings, offered, deaths, findings }
+    }
+
+    /// Starts the readings. Measurements begin here.
+    fn begin_readings(&mut self, lasts: Millis) {
+        self.readings = Some(Readings::start(&mut self.script, Load { bytes: 100, every: 1000, lasts }));
+        self.script.nodes.world.network().take_sent();
+    }
+
+    fn run(&mut self, seconds: usize) {
+        for _ in 0..seconds {
+            self.deaths.extend(deaths_until(&mut self.script, 1000, || false));
+            let sent = self.script.nodes.world.network().take_sent();
+            self.offered.push(sent.values().map(|it| it.datagrams + it.streams).sum());
+        }
+    }
+
+    /// Runs until a condition holds. It is a finding if it does not within this time.
+    fn run_until(&mut self, what: &str, limit: Millis, mut holds: impl FnMut(&mut Trial) -> bool) {
+        let end = self.script.nodes.world.now() + limit;
+        while !holds(self) && self.script.nodes.world.now() < end {
+            self.run(1);
+        }
+        let holds = holds(self);
+        self.judge(holds, format!("{what} within {} s: {holds}", limit / 1000));
+    }
+
+    fn judge(&mut self, is_right: bool, figure: String) {
+        println!("{}: {figure}", if is_right { "ok" } else { "FINDING" });
+        self.findings.extend((!is_right).then_some(figure));
+    }
+
+    /// Returns the share of the channel that the bytes of some seconds take.
+    fn share(&self, offered: &[u64]) -> f64 {
+        self.network.time_for(offered.iter().sum::<u64>() as usize).as_secs_f64() / offered.len() as f64
+    }
+
+    /// Retains random bytes on the first node, one topic for each message.
+    fn retain(&mut self, messages: usize, bytes: usize) {
+        let client = self.script.client(1, "camera");
+        for number in 0..messages {
+            let payload = Vec::from_iter((0..bytes).map(|_| self.random.number() as u8));
+            client.retain_bytes(format!("pictures/{number}").leak(), payload.leak());
+            self.script.nodes.world.run(10);
+        }
+    }
+
+    /// Runs until all nodes retain these messages, and judges the bytes beyond those of the readings. `begin` starts the
+    /// transfer to this number of nodes.
+    fn transfer(
+        &mut self,
+        receivers: usize,
+        (messages, bytes): (usize, usize),
+        begin: impl FnOnce(&mut Trial),
+    ) {
+        self.run(WINDOW);
+        let (before, all) = (self.offered.len(), receivers * messages * bytes);
+        let usual = self.offered[before - WINDOW..].iter().sum::<u64>() as f64 / WINDOW as f64;
+        begin(self);
+        let limit = MINUTE + 4 * self.network.time_for(all).as_millis() as Millis;
+        self.run_until("all nodes have the retained messages", limit, |it| {
+            let nodes = &mut it.script.nodes;
+            nodes
+                .members()
+                .into_iter()
+                .all(|node| nodes.metric(node, "retained_messages") == Some(messages as f64))
+        });
+        let during = &self.offered[before..];
+        let copies = (during.iter().sum::<u64>() as f64 - usual * during.len() as f64) / all as f64;
+        self.judge(
+            copies <= COPIES_MAX,
+            format!("{copies:.1} copies for each receiver in {} s", during.len()),
+        );
+    }
+
+    /// Lets the readings end, and returns all findings. 95 % of the readings may take `delay_max`. The node `ferry` was
+    /// out of range at times, so it may count as dead, and its readings may be late.
+    fn finish(mut self, delay_max: Millis, ferry: Option<HostId>) -> Vec<String> {
+        let readings = self.readings.take().expect("the readings have begun");
+        let limit = readings.lock().ends.saturating_sub(self.script.nodes.world.now()) + 5 * MINUTE;
+        self.run_until("all readings have arrived", limit, |_| readings.lock().is_complete());
+        self.run(60 + WINDOW);
+        let idle = self.share(&self.offered[self.offered.len() - WINDOW..]);
+        self.judge(idle <= IDLE_MAX, format!("a minute later, the nodes offer {:.0} %", 100.0 * idle));
+        let most = self.offered.windows(WINDOW).map(|it| self.share(it)).fold(0.0, f64::max);
+        self.judge(
+            most <= OFFERED_MAX,
+            format!("over {WINDOW} s, the nodes offer up to {:.0} %", 100.0 * most),
+        );
+
+        let is_true = |(node, dead): &(HostId, String)| {
+            ferry.is_some_and(|it| *node == it || *dead == name_of(it).as_str())
+        };
+        let deaths = self.deaths.iter().filter(|it| !is_true(it)).count();
+        self.judge(deaths == 0, format!("{deaths} pairs of nodes with a false death"));
+        let readings = readings.lock();
+        let wills = readings.wills.iter().filter(|node| Some(**node) != ferry).count();
+        self.judge(wills == 0, format!("{wills} false wills"));
+        let due = readings.acknowledged.iter().filter(|(node, _)| Some(*node) != ferry);
+        let mut delays =
+            Vec::from_iter(due.map(|id| readings.delays.get(id).copied().unwrap_or(Millis::MAX)));
+        delays.sort_unstable();
+        let delay = percentile(&delays, 95);
+        self.judge(delay <= delay_max, format!("95 % of {} readings arrive within {delay} ms", delays.len()));
+        self.findings
+    }
+}
+
+fn usual_delay_max(network: NetworkProfile) -> Millis {
+    if network == named("narrow") { 4_000 } else { 2_000 }
+}
+
+fn calm(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, network, network);
+    trial.begin_readings(MINUTE);
+    trial.finish(usual_delay_max(network), None)
+}
+
+fn leave(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, named("lan"), network);
+    trial.begin_readings(3 * MINUTE);
+    trial.script.nodes.world.run(10_000);
+    trial.script.nodes.world.network().take_sent();
+    trial.script.nodes.world.network().change_to(network);
+    trial.finish(usual_delay_max(network), None)
+}
+
+fn fades(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, network, network);
+    trial.begin_readings(3 * MINUTE);
+    while trial.offered.len() < 170 {
+        let (period, dead) = (10 + trial.random.below(11), 1 + trial.random.below(4));
+        trial.run(period - dead);
+        trial.script.nodes.world.network().set_loss(100.0);
+        trial.run(dead);
+        trial.script.nodes.world.network().set_loss(network.loss_percent);
+    }
+    trial.finish(usual_delay_max(network) + 4_000, None)
+}
+
+fn ferry(seed: u64, network: NetworkProfile) -> Vec<String> {
+    const CONTACTS: Millis = 4;
+    let mut trial = Trial::start(seed, network, network);
+    let (ferry, shore) = (usize::from(network.nodes), Vec::from_iter(1..network.nodes.into()));
+    let on_board = trial.script.connect(ferry, crate::rules::lasting("on board"));
+    trial.script.subscribe(&on_board, "readings/1");
+    trial.begin_readings(CONTACTS * 2 * MINUTE);
+    let readings = trial.readings.clone().expect("the readings have begun");
+    for contact in 1..=CONTACTS {
+        trial.script.separate(&[ferry], &shore, true);
+        trial.run(100);
+        let of =
+            |node| Vec::from_iter(readings.lock().acknowledged.iter().filter(|it| it.0 == node).copied());
+        let (up, down) = (of(ferry), of(1).len());
+        trial.script.separate(&[ferry], &shore, false);
+        trial.run(20);
+        let left = up.iter().filter(|id| !readings.lock().delays.contains_key(id)).count()
+            + down.saturating_sub(on_board.messages());
+        trial.judge(left == 0, format!("contact {contact} leaves {left} of the waiting readings"));
+    }
+    trial.finish(usual_delay_max(network), Some(ferry))
+}
+
+fn picture(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, network, network);
+    trial.begin_readings(5 * MINUTE);
+    trial.transfer(usize::from(network.nodes) - 1, (1, 100_000), |it| it.retain(1, 100_000));
+    trial.finish(usual_delay_max(network), None)
+}
+
+fn newcomer(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let (messages, bytes) = (1000, 5000);
+    let mut trial = Trial::start(seed, network, network);
+    // Only the newcomer's transfer is judged, so the others get the messages on a fast network.
+    trial.script.nodes.world.network().change_to(NetworkProfile { bits_per_second: None, ..network });
+    trial.retain(messages, bytes);
+    trial.script.await_converged(10 * MINUTE);
+    trial.script.nodes.world.network().change_to(network);
+    trial.script.nodes.world.run(2 * MINUTE);
+    trial.begin_readings(MINUTE + 2 * network.time_for(messages * bytes).as_millis() as Millis);
+    trial.transfer(1, (messages, bytes), |it| it.script.nodes.start(usize::from(network.nodes) + 1));
+    trial.finish(usual_delay_max(network), None)
+}
+
+/// Runs an event on the network that `WITH` names, or else on `radio`.
+fn check_on_slow_network(event: fn(u64, NetworkProfile) -> Vec<String>) {
+    let network = named(&std::env::var("WITH").unwrap_or_else(|_| "radio".to_owned()));
+    assert!(network.shared, "WITH names a shared channel: radio, wifi or narrow");
+    isolated(|seed| assert_eq!(event(seed, network), [""; 0]));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_calm_network_has_no_finding() {
+    check_on_slow_network(calm);
+}
+
+/// The negative control: no cluster can keep the rules on a channel that stays dead.
+#[test]
+#[ignore = "slow"]
+fn a_channel_that_stays_dead_has_findings() {
+    isolated(|seed| {
+        let mut trial = Trial::start(seed, named("narrow"), named("narrow"));
+        trial.begin_readings(10_000);
+        trial.script.nodes.world.network().set_loss(100.0);
+        let findings = trial.finish(4_000, None).join("\n");
+        for words in ["all readings have arrived", "false death", "95 %"] {
+            assert!(findings.contains(words), "{findings}");
+        }
+    });
+}
+
+#[test]
+#[ignore = "long"]
+fn long_leave() {
+    check_on_slow_network(leave);
+}
+
+#[test]
+#[ignore = "long"]
+fn long_fades() {
+    check_on_slow_network(fades);
+}
+
+#[test]
+#[ignore = "long"]
+fn long_ferry() {
+    check_on_slow_network(ferry);
+}
+
+#[test]
+#[ignore = "long"]
+fn long_picture() {
+    check_on_slow_network(picture);
+}
+
+#[test]
+#[ignore = "long"]
+fn long_newcomer() {
+    check_on_slow_network(newcomer);
+}
