@@ -55,7 +55,7 @@ fn both_sides_meet_after_an_hour_a_day_and_eight_days() {
             pass(script, hours * HOUR);
             for (node, missing) in [(1, 2), (4, 3)] {
                 assert_eq!(script.state(node, missing), Some(MemberState::Dead), "after {hours} h");
-                assert!(summary(script, node).contains("cannot be reached"), "after {hours} h");
+                assert!(summary(script, node).contains("unreachable"), "after {hours} h");
             }
             let (sensor, display) = (script.client(1, "sensor"), script.subscriber(2, "display", "+"));
             sensor.retain("lamp", "OFF", QoS::AtMostOnce);

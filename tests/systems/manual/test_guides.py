@@ -299,7 +299,7 @@ def maintenance(case: Case, page: Page) -> None:
     case.shows("the third node has the user", third, "rumormq users list", r"^alice\b")
     case.run(third, f"mosquitto_sub {gauge} -i gauge -c -E; mosquitto_pub {gauge} -m on")
     case.run(third, shell := page.block())
-    page.quote("rumormq status")  # `await_settled` runs it.
+    page.quote("rumormq status --check")  # `await_settled` runs it.
     for what in "a restart", "an upgrade":
         before = case.run(third, "pidof rumormq")
         case.run(third, page.block())
@@ -403,7 +403,7 @@ def await_members(case: Case, page: Page, *machines: Machine) -> None:
 
 def await_settled(case: Case, *machines: Machine) -> None:
     for machine in machines:
-        script = "rumormq status; curl -fs 127.0.0.1:18083/metrics | grep session_copies"
+        script = "rumormq status --check && curl -fs 127.0.0.1:18083/metrics | grep session_copies"
         case.shows(f"{machine.name} has converged, with a replica", machine, script, "^(converged +yes|rumormq_session_copies 2)$", 2)
 
 
