@@ -194,6 +194,11 @@ impl FrameHandler {
         answers
     }
 
+    /// Notes how many hops the following relayed frames have left.
+    pub fn note_hops(&mut self, hops: u8) {
+        self.way = self.way.with_hops(hops);
+    }
+
     /// Returns whether an acknowledgement is held back.
     pub fn is_held(&self) -> bool {
         self.held.is_held()

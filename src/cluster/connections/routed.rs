@@ -40,7 +40,7 @@ impl RoutedFrameHandlers {
         if origin_id_of(&head.to) != cluster.streams.number() {
             return cluster.context.counters.relay_unroutable.inc();
         }
-        let answers = self.handle_frames(cluster, &head.from, frames, now);
+        let answers = self.handle_frames(cluster, head, frames, now);
         if !answers.is_empty() {
             link.pass(&RoutedHead::new(head.to.clone(), head.from.clone()), &answers, now);
         }
@@ -50,7 +50,7 @@ impl RoutedFrameHandlers {
     fn handle_frames(
         &mut self,
         cluster: &Arc<Cluster>,
-        from: &IncarnationId,
+        RoutedHead { from, hops, .. }: &RoutedHead,
         mut frames: &[u8],
         now: Instant,
     ) -> Vec<u8> {
@@ -59,6 +59,7 @@ impl RoutedFrameHandlers {
             cluster.context.counters.relay_unroutable.inc();
             return Vec::new();
         };
+        frame_handler.note_hops(*hops);
         frame_handler.begin(now);
         let fault = loop {
             match LinkFrame::parse(frames) {

@@ -50,15 +50,21 @@ pub struct InboundStreamProgress {
     pub unsettled: UnsavedForwardRanges<SessionStreamPosition>,
 }
 
-/// Identifies a link or a relayed path on which frames arrive. The number is unique within the process.
+/// Identifies a link or a relayed path on which frames arrive: a number that is unique within the process, and the hops
+/// that relayed frames have left.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct InboundPathId(u64);
+pub struct InboundPathId(u64, u8);
 
 impl InboundPathId {
     /// Returns an identifier that no other link or path of this process has.
     pub fn next() -> InboundPathId {
         static WAYS: AtomicU64 = AtomicU64::new(1);
-        InboundPathId(WAYS.fetch_add(1, Ordering::Relaxed))
+        InboundPathId(WAYS.fetch_add(1, Ordering::Relaxed), 0)
+    }
+
+    /// Returns the path of frames with this number of hops left. Paths that end on the same link can overtake each other.
+    pub fn with_hops(self, hops: u8) -> InboundPathId {
+        InboundPathId(self.0, hops)
     }
 }
 
@@ -398,5 +404,13 @@ mod tests {
         let (mut high_water, way) = (InboundStreamProgress::default(), InboundPathId::next());
         assert!(high_water.admit_at_most_once(way, 0));
         assert!(!high_water.admit_at_most_once(InboundPathId::next(), 0));
+    }
+
+    #[test]
+    fn a_publish_is_not_admitted_after_a_newer_one_that_took_a_shorter_path_to_the_same_link() {
+        let (mut progress, link) = (InboundStreamProgress::default(), InboundPathId::next());
+        assert!(progress.admit_at_most_once(link.with_hops(7), 74));
+        assert!(!progress.admit_at_most_once(link.with_hops(6), 68));
+        assert!(progress.admit_at_most_once(link.with_hops(6), 75));
     }
 }
