@@ -196,14 +196,17 @@ fn summary(
     // An earlier release does not tell the state.
     let is_converged = convergence
         .map_or(cluster.converged && !has(MemberState::Dead), |it| it.state == ClusterState::Converged);
+    let behind = cluster.members.iter().filter(|member| member.sets.values().any(|set| set.lag_ops > 0));
+    let behind = Vec::from_iter(behind.map(|member| member.name.as_str()));
     let converged = match is_converged {
-        true if has(MemberState::Stopped) => "yes, members missing",
-        true => "yes",
-        false => "no",
+        true if has(MemberState::Stopped) => "yes, members missing".to_owned(),
+        true => "yes".to_owned(),
+        false if behind.is_empty() => "no".to_owned(),
+        false => format!("no, behind {}", behind.join(", ")),
     };
     let mut table = TextTable::new(&["node", &cluster.node]);
     table.push(vec!["members".to_owned(), states.join(", ")]);
-    table.push(vec!["converged".to_owned(), converged.to_owned()]);
+    table.push(vec!["converged".to_owned(), converged]);
     convergence.into_iter().flat_map(convergence_rows).for_each(|row| table.push(row));
     let is_alone =
         cluster.members.iter().all(|it| it.name == cluster.node || remote_site_of(it, sites).is_some());
@@ -331,7 +334,7 @@ mod tests {
             summary(&cluster(), Some(&catching_up()), &SitesView::default(), vec![], Some(80)),
             "node       node1@h\n\
              members    1 alive, 1 suspect, 1 dead\n\
-             converged  no\n\
+             converged  no, behind node2@h\n\
              state      catching up for 3 s: a lacks 5 changes of b in routes\n           \
                         a lacks 1 change of b in retained\n\
              last time  converged 30.0 s after the heal of a partition of 80 s\n\
