@@ -8,10 +8,13 @@
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::TcpStream;
+use std::time::Duration;
 
+use rumormq::cluster::hop::{HopDecoderOutput, SlowHopReader};
 use rumormq::cluster::link::{
-    AdvertisedAddresses, LinkHello, LinkSecurityPreamble, ProtocolRange, SUPPORTED_PROTOCOLS,
+    AdvertisedAddresses, LinkError, LinkHello, LinkSecurityPreamble, ProtocolRange, SUPPORTED_PROTOCOLS,
 };
+use rumormq::cluster::link_state::FAST;
 use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
@@ -250,8 +253,8 @@ fn each_version_reads_the_report_of_the_other() {
     assert_eq!(mesh["missing"], json!([]));
 }
 
-/// Connects as a peer with these protocol versions, and sends a greeting.
-fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
+/// Connects as a peer with these protocol versions, and sends a greeting after `delay`.
+fn greet(node: &Process, protocol: ProtocolRange, delay: Duration) -> TcpStream {
     let hello = LinkHello {
         site: Default::default(),
         transport: Default::default(),
@@ -272,16 +275,51 @@ fn greet(node: &Process, protocol: ProtocolRange) -> TcpStream {
     frame::append(&mut bytes, kind::HELLO, false, |out| hello.encode(out)).expect("it fits");
     let mut stream = TcpStream::connect(node.cluster_addr()).expect("it listens");
     stream.set_read_timeout(Some(PATIENCE)).expect("a timeout above zero");
+    stream.peek(&mut [0]).expect("the node begins its handshake");
+    std::thread::sleep(delay);
     stream.write_all(&bytes).expect("it reads");
     stream
+}
+
+/// Returns the complete frames in the bytes that a node has sent, with the chunks of a slow link unpacked.
+fn unpacked_frames(sent: &[u8]) -> Vec<u8> {
+    let (mut frames, mut chunks) = (Vec::new(), None);
+    let mut rest = sent.get(LinkSecurityPreamble::LEN..).unwrap_or_default();
+    while let Some((mut frame, length)) = frame::LinkFrame::parse(rest).expect("frames") {
+        match frame.kind {
+            kind::CHUNKS if frame.body.is_empty() => chunks = None,
+            kind::CHUNKS => {
+                let reader = chunks.get_or_insert_with(|| SlowHopReader::new(true).expect("a reader"));
+                let mut append = |decoded: HopDecoderOutput<'_>| {
+                    if let HopDecoderOutput::Frames(_, unpacked) = decoded {
+                        frames.extend_from_slice(unpacked);
+                    }
+                    Ok::<_, LinkError>(())
+                };
+                while reader.read(&mut frame.body, &mut append).expect("records") {}
+            }
+            _ => frames.extend_from_slice(&rest[..length]),
+        }
+        rest = &rest[length..];
+    }
+    frames
 }
 
 /// A later version sends more than this one knows: in frames that it marks as optional, and after the known fields of
 /// others.
 #[test]
 fn additions_of_later_versions_are_skipped() {
+    check_that_additions_are_skipped(Duration::ZERO);
+}
+
+#[test]
+fn additions_of_later_versions_are_skipped_on_a_slow_link() {
+    check_that_additions_are_skipped(4 * FAST);
+}
+
+fn check_that_additions_are_skipped(handshake: Duration) {
     let node = Launch::new("n1").start();
-    let mut stream = greet(&node, ProtocolRange { min: 1, max: 99 });
+    let mut stream = greet(&node, ProtocolRange { min: 1, max: 99 }, handshake);
     let ping = |stream: &mut TcpStream, unknown: u8, skip: bool| {
         let mut bytes = Vec::new();
         frame::append(&mut bytes, unknown, skip, |out| out.extend_from_slice(b"of a later version"))
@@ -294,7 +332,7 @@ fn additions_of_later_versions_are_skipped() {
     ping(&mut stream, 200, true);
     let mut answers = Vec::new();
     let pong = [&[2, 0, 0, 0, kind::PONG, 0][..], &[0xac, 2]].concat();
-    while !answers.windows(pong.len()).any(|window| window == pong) {
+    while !unpacked_frames(&answers).windows(pong.len()).any(|window| window == pong) {
         let mut buffer = [0; 4096];
         let count = stream.read(&mut buffer).expect("the link is up");
         assert!(count > 0, "the link is up");
@@ -315,7 +353,7 @@ fn both_nodes_report_that_they_have_no_common_version() {
     let two = Launch::new("n2").join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
     for (node, min, max) in [(&one, 98, 99), (&two, 6, 7)] {
-        let mut stream = greet(node, ProtocolRange { min, max });
+        let mut stream = greet(node, ProtocolRange { min, max }, Duration::ZERO);
         // The node sends its versions before it closes the connection, so that its peer knows the reason, too.
         let mut answer = Vec::new();
         stream.read_to_end(&mut answer).expect("it closes");
