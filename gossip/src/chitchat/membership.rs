@@ -252,6 +252,11 @@ impl Membership {
         self.shared.wake.notify_one();
     }
 
+    /// Returns when the last probe was sent whose answer was in time for a LAN.
+    pub fn lan_confirmed(&self) -> Option<Instant> {
+        self.shared.detector().lan_confirmed()
+    }
+
     /// Returns the verdict of the probes, or `None` if the member gets none. Each change causes an observation.
     pub fn health(&self, member: &IncarnationId) -> Option<MemberLiveness> {
         self.shared.detector().health(MemberId::of(member))

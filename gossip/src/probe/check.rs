@@ -18,6 +18,10 @@ const PROBE_BURST_SIZE: u32 = 3;
 const LINK_PROBES_PER_DATAGRAM: u32 = 8;
 /// A queue can fill faster than it is measured. The patience allows for one of so many shortest round trips, up to this time.
 const QUEUE_DELAY_SPIKE_ALLOWANCE: (u32, Duration) = (150, Duration::from_secs(2));
+/// A node that hears nothing counts as cut off when so many members have each missed two probes.
+const SILENT_MEMBERS_WHEN_CUT_OFF: usize = 3;
+/// The round trips between two probes of such a node. More probes would only fill the queue for the end of the outage.
+const CUT_OFF_PROBE_GAP_ROUND_TRIPS: u32 = 3;
 /// A network with round trips up to this is too fast to hold such a queue.
 const FAST_NETWORK_ROUND_TRIP_MAX: Duration = Duration::from_millis(10);
 
@@ -106,6 +110,26 @@ impl FailureDetector {
             + 4 * self.probe_answer_timeout(member)
     }
 
+    /// Returns whether no member answers. Then the network or this node's access to it has failed, more likely than all members.
+    pub(super) fn is_cut_off(&self, now: Instant) -> bool {
+        let live = || self.members.values().filter(|it| it.health.is_live());
+        let silent = || live().filter(|it| it.check.is_some_and(|check| check.probes > 2)).count();
+        now > self.heard + self.period() && silent() >= live().count().clamp(1, SILENT_MEMBERS_WHEN_CUT_OFF)
+    }
+
+    /// Handles that a member was heard. The time for which this node was cut off does not count against the other members.
+    pub(super) fn handle_any_sign_of_life(&mut self, now: Instant) {
+        if self.is_cut_off(now) {
+            self.rumours.retain(|_, rumour| rumour.is_alive);
+            for check in
+                self.members.values_mut().filter(|it| it.health.is_live()).filter_map(|it| it.check.as_mut())
+            {
+                (check.since, check.stage, check.probes) = (now, LivenessCheckStage::Probing, 0);
+            }
+        }
+        self.heard = now;
+    }
+
     /// Returns when the next probe of a check is due, if the pace allows it.
     fn probe_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Instant {
         let (round_trip, even) =
@@ -162,7 +186,8 @@ impl FailureDetector {
         };
         let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
         due.sort_unstable();
-        let gap = self.conditions().delay.saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX);
+        let round_trips = if self.is_cut_off(now) { CUT_OFF_PROBE_GAP_ROUND_TRIPS } else { 1 };
+        let gap = self.conditions().delay.saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX) * round_trips;
         for (_, id) in due {
             if self.paced_until > now {
                 break;

@@ -23,6 +23,14 @@ const LAN_RTT_AND_IGNORED_DELAY: (Duration, Duration) =
 /// time that the network has become thin, up to about an hour.
 const LOW_BANDWIDTH_HOLD_TIME: Duration = Duration::from_secs(15);
 const LOW_BANDWIDTH_BACKOFF_STEPS_MAX: u32 = 4;
+/// An answer that takes this long is too late for a LAN.
+const LATE_FOR_LAN: Duration = Duration::from_millis(15);
+/// A late answer is unusual if it takes this many times the mean of the earlier ones. On Wi-Fi, late answers are usual.
+const UNUSUAL_ROUND_TRIP_FACTOR: u32 = 3;
+/// A LAN has been left after so many unusual answers over this time, without one in time.
+const LAN_LEFT_AFTER: (u32, Duration) = (4, Duration::from_millis(500));
+/// It has also been left after so many late answers in a row.
+const LAN_LEFT_AFTER_LATE_ANSWERS: u32 = 48;
 /// The longest round trip that is taken into account.
 pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
 
@@ -39,6 +47,9 @@ pub struct NetworkConditions {
     pub loss: f64,
     /// Whether the network has been [strained](NetworkConditions::is_network_congested) and has not been without a queue for long since.
     pub is_thin: bool,
+    /// Whether the last answer was too late for a LAN, and more are needed to tell a slower network from a busy processor.
+    /// Meanwhile, `delay` and `queueing` are those of that answer.
+    pub is_lan_doubtful: bool,
 }
 
 impl NetworkConditions {
@@ -98,9 +109,33 @@ impl ProbeRoundTrips {
         self.least().filter(|_| self.is_known)
     }
 
+    /// Returns whether an answer has been as quick as on a LAN.
+    pub fn is_of_lan(&self) -> bool {
+        self.least().is_some_and(|least| least < LAN_RTT_AND_IGNORED_DELAY.0)
+    }
+
     fn least(&self) -> Option<Duration> {
         self.shortest.into_iter().flatten().min()
     }
+}
+
+/// The answers in a row that were too late for a LAN.
+#[derive(Debug)]
+struct LateAnswers {
+    since: Instant,
+    round_trips: ProbeRoundTrips,
+    /// The round trip from which an answer is unusual, and the number of such answers.
+    unusual_from: Duration,
+    unusual: u32,
+}
+
+/// Whether a node is still on the LAN that it has measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum LanVerdict {
+    Present,
+    /// The last answers were late. More are needed.
+    Doubtful,
+    Left,
 }
 
 /// Turns answers into [`NetworkConditions`].
@@ -116,6 +151,12 @@ pub struct NetworkConditionsMeter {
     /// The time of the last answer, and of the last one on a strained network.
     pub measured: Option<Instant>,
     strained: Option<Instant>,
+    /// The mean of the recent round trips, and its value before the last one.
+    mean: Option<Duration>,
+    former_mean: Duration,
+    late: Option<LateAnswers>,
+    /// When the last probe was sent whose answer was in time for a LAN.
+    pub(super) lan_confirmed: Option<Instant>,
     /// How often the network has become thin.
     relapses: u32,
     /// The result of the answers so far.
@@ -125,12 +166,18 @@ pub struct NetworkConditionsMeter {
 impl NetworkConditionsMeter {
     /// Handles a round trip. `shortest` is the shortest one to the same member.
     pub fn handle_answer(&mut self, took: Duration, shortest: Option<Duration>, now: Instant) {
+        // A queue of the former network says nothing about a LAN.
+        if took < LAN_RTT_AND_IGNORED_DELAY.0 && self.all.least() >= Some(LATE_FOR_LAN) {
+            (self.strained, self.conditions.is_thin) = (None, false);
+        }
         self.all.handle_answer(took);
+        self.former_mean = self.mean.unwrap_or(took);
+        self.mean = Some((7 * self.former_mean + took) / 8);
         self.recent.truncate(SUSTAINED_DELAY_SAMPLES - 1);
         self.recent.push_front((took, took.saturating_sub(shortest.or(self.all.least()).unwrap_or(took))));
         (self.conditions.delay, self.conditions.queueing) =
             self.recent.iter().copied().min().unwrap_or_default();
-        self.conditions.measured = self.conditions.delay;
+        (self.conditions.measured, self.conditions.is_lan_doubtful) = (self.conditions.delay, false);
         if self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0
             && self.conditions.queueing < LAN_RTT_AND_IGNORED_DELAY.1
         {
@@ -148,6 +195,39 @@ impl NetworkConditionsMeter {
         };
         self.strained = has_queue.then_some(now).or(self.strained.filter(|at| now < *at + thin_for));
         self.conditions.is_thin = self.strained.is_some();
+    }
+
+    /// Handles the answer of a member that has been on a LAN with this node. If all such answers are late, the LAN's round trip
+    /// is forgotten. Otherwise the delay of a slower network would be taken for that of busy processors.
+    pub(super) fn check_lan(&mut self, took: Duration, now: Instant) -> LanVerdict {
+        if took < LATE_FOR_LAN {
+            (self.late, self.lan_confirmed) = (None, now.checked_sub(took));
+            return LanVerdict::Present;
+        }
+        let unusual_from = UNUSUAL_ROUND_TRIP_FACTOR * self.former_mean;
+        let round_trips = ProbeRoundTrips::default();
+        let mut late =
+            self.late.take().unwrap_or(LateAnswers { since: now, round_trips, unusual_from, unusual: 0 });
+        let is_unusual = took >= late.unusual_from;
+        late.round_trips.handle_answer(took);
+        late.unusual += u32::from(is_unusual);
+        if late.unusual >= LAN_LEFT_AFTER.0 && now >= late.since + LAN_LEFT_AFTER.1
+            || late.round_trips.answers >= LAN_LEFT_AFTER_LATE_ANSWERS
+        {
+            // Nothing is known of the new network's rate.
+            (self.all, self.strained) = (late.round_trips, Some(now));
+            self.handle_answer(took, None, now);
+            return LanVerdict::Left;
+        }
+        self.late = Some(late);
+        if !is_unusual {
+            return LanVerdict::Present;
+        }
+        let delay = self.conditions.delay.max(took.min(LAN_RTT_AND_IGNORED_DELAY.1));
+        let queueing = delay.saturating_sub(self.conditions.shortest());
+        self.conditions =
+            NetworkConditions { delay, queueing, measured: delay, is_lan_doubtful: true, ..self.conditions };
+        LanVerdict::Doubtful
     }
 
     /// Handles an answer that has come after this many lost probes.

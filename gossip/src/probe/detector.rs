@@ -5,8 +5,10 @@ use std::ops::Bound::{Excluded, Unbounded};
 use std::time::{Duration, Instant};
 
 use super::check::LivenessCheckStage;
-use super::conditions::{NetworkConditions, NetworkConditionsMeter, ROUND_TRIP_MAX};
-use super::member::{MemberConnection, MemberConnectionKind, MemberLiveness, ProbedMember};
+use super::conditions::{LanVerdict, NetworkConditions, NetworkConditionsMeter, ROUND_TRIP_MAX};
+use super::member::{
+    MemberConnection, MemberConnectionKind, MemberLiveness, ProbedMember, UNANSWERED_DATAGRAMS_MAX,
+};
 use super::packet::{LivenessRumour, MemberId, ProbePacket, ProbePacketBody, StateHashes};
 
 /// The most relays that are probed regularly, besides the successor.
@@ -37,6 +39,8 @@ pub struct FailureDetector {
     pub(super) meter: NetworkConditionsMeter,
     /// No check sends a probe before this time.
     pub(super) paced_until: Instant,
+    /// The last sign of life from any member.
+    pub(super) heard: Instant,
     /// The rumours to spread.
     pub(super) rumours: BTreeMap<MemberId, LivenessRumour>,
     pub(super) events: VecDeque<DetectorEvent>,
@@ -94,6 +98,7 @@ impl FailureDetector {
             members: BTreeMap::new(),
             meter: NetworkConditionsMeter::default(),
             paced_until: now,
+            heard: now,
             rumours: BTreeMap::new(),
             events: VecDeque::new(),
             outbox: VecDeque::new(),
@@ -174,7 +179,9 @@ impl FailureDetector {
     /// Handles the time at which other traffic last came from a [checked](FailureDetector::checked) member.
     pub fn handle_traffic(&mut self, id: MemberId, at: Instant, now: Instant) {
         let Some(member) = self.members.get(&id) else { return };
-        if member.health.is_live() && member.check.is_some_and(|check| at > check.opened) {
+        // Only the answer to a datagram shows whether the network is still a LAN.
+        let needs_answer = self.conditions().is_lan_doubtful && member.misses <= UNANSWERED_DATAGRAMS_MAX;
+        if member.health.is_live() && member.check.is_some_and(|check| at > check.opened) && !needs_answer {
             self.set_health(id, MemberLiveness::Alive, now);
         }
     }
@@ -265,7 +272,7 @@ impl FailureDetector {
         let took = Duration::from_millis(stamp.checked_sub(echo)?).min(ROUND_TRIP_MAX);
         let is_timed = echo >= self.stamp(self.resumed);
         let ends_check = self.members.get(&id)?.check.is_some_and(|check| echo >= self.stamp(check.opened));
-        let member = self.members.get_mut(&id)?;
+        let (member, mut is_sample) = (self.members.get_mut(&id)?, false);
         if is_datagram == Some(true) {
             // An answer that is too late for the verdict still shows the queue. A replayed one does not.
             member.last_echo = Some(echo).filter(|echo| *echo > member.last_echo)?;
@@ -276,6 +283,7 @@ impl FailureDetector {
             if is_timed && echo >= member.resumed {
                 member.round_trips.handle_answer(took);
                 self.meter.handle_answer(took, member.round_trips.shortest(), now);
+                is_sample = true;
             }
         } else if is_timed
             && is_datagram.is_some()
@@ -297,6 +305,28 @@ impl FailureDetector {
         }
         if ends_check || !member.health.is_live() {
             self.set_health(id, MemberLiveness::Alive, now);
+        }
+        if is_sample {
+            self.check_lan(id, took, now);
+        }
+        Some(())
+    }
+
+    /// Handles a member's round trip. If it is late for their LAN, the next member shows whether the whole network has changed.
+    fn check_lan(&mut self, id: MemberId, took: Duration, now: Instant) -> Option<()> {
+        let is_on_lan = |it: &ProbedMember| it.round_trips.is_of_lan();
+        self.members.get(&id).filter(|it| is_on_lan(it))?;
+        match self.meter.check_lan(took, now) {
+            LanVerdict::Present => {}
+            LanVerdict::Doubtful => {
+                let (&next, _) = self.ring_after(id).find(|(_, it)| it.is_neighbour() && is_on_lan(it))?;
+                self.handle_check_request(next, now);
+            }
+            LanVerdict::Left => self
+                .members
+                .values_mut()
+                .filter(|it| is_on_lan(it))
+                .for_each(|it| it.round_trips = Default::default()),
         }
         Some(())
     }
@@ -324,7 +354,9 @@ impl FailureDetector {
         self.run_checks(now);
         if !self.rumours.is_empty() && now >= self.next_rumours {
             self.next_rumours = now + self.horizon / 90 + self.conditions().delay;
-            self.spread_rumours(now);
+            if !self.is_cut_off(now) {
+                self.spread_rumours(now);
+            }
         }
     }
 
@@ -423,6 +455,11 @@ impl FailureDetector {
         self.meter.conditions
     }
 
+    /// Returns when the last probe was sent whose answer was in time for a LAN.
+    pub fn lan_confirmed(&self) -> Option<Instant> {
+        self.meter.lan_confirmed
+    }
+
     /// Returns the time between two regular probes.
     pub fn period(&self) -> Duration {
         self.horizon / 2 + 2 * self.conditions().delay
@@ -446,6 +483,9 @@ impl FailureDetector {
 
     pub(super) fn set_health(&mut self, id: MemberId, health: MemberLiveness, now: Instant) {
         let (stamp, period) = (self.stamp(now), self.period());
+        if health == MemberLiveness::Alive {
+            self.handle_any_sign_of_life(now);
+        }
         let Some(member) = self.members.get_mut(&id) else { return };
         let former = std::mem::replace(&mut member.health, health);
         match health {

@@ -11,6 +11,8 @@
 //! | 3/4 | The member is [`MemberLiveness::Suspect`]. |
 //! | all | The member is [`MemberLiveness::Dead`], together with the others that have not answered. |
 //!
+//! If no member at all answers and then one does, the network was down. All checks then begin anew.
+//!
 //! Invariant: a node takes a member for dead only after its own check. A rumour of a death is never believed, so the two sides
 //! of a partition cannot kill each other's members when they meet again.
 //!

@@ -104,6 +104,52 @@ fn a_partition_heals_without_false_deaths() {
 }
 
 #[test]
+fn a_fade_of_the_whole_channel_makes_no_member_dead() {
+    for seed in SEEDS {
+        let mut network = Network::new(8, seed);
+        (network.delay, network.loss_percent) = (Duration::from_millis(20), 10);
+        for _ in 0..5 {
+            network.run(10_000);
+            network.cut_where(|_, _| true);
+            network.run(4000);
+            network.cut.clear();
+        }
+        network.run(10_000);
+        assert_eq!(network.deaths, []);
+    }
+}
+
+#[test]
+fn nodes_notice_at_once_that_they_leave_a_lan_and_return_to_it() {
+    for seed in SEEDS {
+        let mut network = Network::settled(8, seed);
+        let lan = std::mem::replace(&mut network.delay, Duration::from_millis(20));
+        network.run(2000);
+        for conditions in network.nodes.iter().map(|it| it.conditions()) {
+            assert!(
+                conditions.is_thin && conditions.shortest() >= Duration::from_millis(40),
+                "{conditions:?}"
+            );
+        }
+        network.delay = lan;
+        network.run(2000);
+        assert!(network.nodes.iter().all(|it| !it.conditions().is_thin));
+    }
+}
+
+#[test]
+fn one_busy_member_does_not_end_a_lan() {
+    for seed in SEEDS {
+        let mut network = Network::settled(4, seed);
+        for _ in 0..50 {
+            network.paused[0] = network.now + Duration::from_millis(200);
+            network.run(201);
+            assert!(network.nodes[1..].iter().all(|it| !it.conditions().is_thin));
+        }
+    }
+}
+
+#[test]
 fn a_refutation_goes_around_a_ring_with_a_broken_edge() {
     for seed in SEEDS {
         let mut network = Network::ring(8, seed);
