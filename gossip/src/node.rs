@@ -87,6 +87,8 @@ pub struct Node {
     forgets: bool,
     /// See [`Node::hold_tombstones`].
     tombstones_until: Option<Instant>,
+    /// See [`Node::limit_delta_bytes`].
+    delta_bytes: usize,
     /// `None` without [`Node::work_in_turns`].
     withdrawals: Option<turns::Withdrawals>,
     sets: Vec<ReplicatedSet>,
@@ -242,6 +244,7 @@ impl Node {
             last_tick: (now, now),
             beat_state: BeatState::default(),
             repairs: BTreeMap::new(),
+            delta_bytes: config.max_delta_bytes,
             early_deltas: EarlyDeltas::new(config.max_waiting_bytes),
             outbox: VecDeque::new(),
             events: VecDeque::new(),

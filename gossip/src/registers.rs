@@ -269,7 +269,34 @@ impl StampedSetIndex {
         self.ranked_entries_of_key(set, hash, key).max_by(|one, other| one.rank().cmp(&other.rank()))
     }
 
+    /// Returns the entries of a key that cannot be taken back. Only these may displace an entry that would be adopted.
+    fn lasting_entries_of_key<'a>(
+        &'a self,
+        set: &'a ReplicatedSet,
+        hash: u32,
+        key: &[u8],
+    ) -> impl Iterator<Item = RankedEntry<'a>> {
+        self.ranked_entries_of_key(set, hash, key).filter(move |entry| {
+            let copy = entry.owner.filter(|_| self.adopts() && entry.location.slot >= FIRST_LANE_COPY_SLOT);
+            !copy.and_then(|owner| set.lane(owner)).is_some_and(Lane::has_visible_pieces)
+        })
+    }
+
     // ---- Others' lanes ----
+
+    /// Removes the entries that a copy beats, when its transfer in pieces is complete.
+    pub fn remove_beaten_by(
+        &mut self,
+        set: &ReplicatedSet,
+        incarnation_id: &IncarnationId,
+        prune_at: Instant,
+    ) {
+        if !self.orphans.is_empty() || set.own().head().count > 0 {
+            for (_, element) in set.lane(incarnation_id).into_iter().flat_map(Lane::elements) {
+                self.update_winner(set, self.hash(element.key()), element.key(), prune_at);
+            }
+        }
+    }
 
     /// Handles a change of another incarnation's lane.
     pub fn merge(
@@ -333,7 +360,9 @@ impl StampedSetIndex {
             let location = EntryLocation { hash, slot, dot };
             self.take(location);
             let Some(gone) = RankedEntry::in_lane(location, incarnation_id, &element) else { continue };
-            let rest = self.winning_entry(set, hash, element.key());
+            let rest = self
+                .lasting_entries_of_key(set, hash, element.key())
+                .max_by(|one, other| one.rank().cmp(&other.rank()));
             if let Some(rest) = rest.as_ref().filter(|rest| rest.write() >= gone.write()) {
                 // An own entry that has lost only to the same write in this lane is the last one now.
                 let location = rest.location;
@@ -507,13 +536,18 @@ impl StampedSetIndex {
         key: &[u8],
         prune_at: Instant,
     ) -> Option<Winner> {
-        let best = self.winning_entry(set, hash, key)?;
-        let (location, winner) = (best.location, best.winner());
-        let beaten: Vec<EntryLocation> = self
-            .ranked_entries_of_key(set, hash, key)
-            .map(|version| version.location)
-            .filter(|other| *other != location)
-            .collect();
+        let winner = self.winning_entry(set, hash, key)?.winner();
+        let mut lasting = self.lasting_entries_of_key(set, hash, key);
+        let mut beaten = Vec::new();
+        if let Some(mut best) = lasting.next() {
+            for mut other in &mut lasting {
+                if other.rank() > best.rank() {
+                    std::mem::swap(&mut best, &mut other);
+                }
+                beaten.push(other.location);
+            }
+        }
+        drop(lasting);
         for other in beaten {
             match other.slot {
                 ORPHAN_ENTRIES_SLOT => {

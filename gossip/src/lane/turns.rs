@@ -21,6 +21,11 @@ impl Lane {
         self.elements.get(dot).or_else(|| self.turns.early.get(dot)).filter(|_| dot > self.turns.withdrawn)
     }
 
+    /// Returns whether pieces of an unfinished transfer count.
+    pub(crate) fn has_visible_pieces(&self) -> bool {
+        self.turns.early.len() > 0
+    }
+
     /// Returns the dots that count and their elements, ascending.
     pub(crate) fn visible_elements(&self) -> impl Iterator<Item = (u64, &Element)> {
         [&self.turns.early, &self.elements]
@@ -51,7 +56,7 @@ impl Lane {
     /// Returns what a change of the state does to the elements that count. If a transfer has ended in any way, its pieces
     /// count only as far as the state has them.
     pub(crate) fn count_change(&mut self, mut change: Change) -> Change {
-        if self.staged.is_none() && self.turns.early.len() > 0 {
+        if self.staged.is_none() && self.has_visible_pieces() {
             change = difference(&std::mem::take(&mut self.turns.early), &self.elements, 0, u64::MAX);
         }
         self.without_withdrawn(change)

@@ -156,7 +156,7 @@ impl Node {
         incarnation_id: IncarnationId,
     ) -> Option<Message> {
         let (from, held) = self.links.get_mut(peer)?.asked.remove(&(set, incarnation_id.clone()))?;
-        let interval = self.lane(set, &incarnation_id)?.interval(from, held, self.config.max_delta_bytes)?;
+        let interval = self.lane(set, &incarnation_id)?.interval(from, held, self.delta_bytes)?;
         Some(Message::Delta(Delta { set, replica: incarnation_id, interval }))
     }
 

@@ -245,7 +245,7 @@ impl Node {
         let push = self.links.get_mut(peer)?.push_mut(set, slot)?;
         push.queued = false;
         let from = Frontier::complete(push.sent);
-        let interval = lane.interval(from, push.sent, self.config.max_delta_bytes)?;
+        let interval = lane.interval(from, push.sent, self.delta_bytes)?;
         push.sent = interval.to.version;
         push.in_flight += 1;
         if !interval.to.is_complete() {

@@ -34,6 +34,8 @@ pub(super) struct LastSentState {
     is_spare: bool,
     /// Whether the peer has stopped answering. A new link that has no answer yet is not silent.
     pub is_silent: bool,
+    /// See [`Node::handle_arriving_delta`].
+    pub arriving: Vec<SetId>,
     departures: Arc<DepartureLists>,
     /// Whether the peer has asked for the heads that it would not be told otherwise.
     pub wants_all: bool,
@@ -54,6 +56,7 @@ impl Node {
             links: Arc::default(),
             is_spare: false,
             is_silent: false,
+            arriving: Vec::new(),
             departures: Arc::new((hello.left.clone(), Vec::new())),
             wants_all: false,
             asked_round: None,

@@ -109,10 +109,33 @@ impl Node {
         }
     }
 
+    /// Makes the deltas for linked peers smaller than [`Config::max_delta_bytes`](crate::Config::max_delta_bytes), or ends
+    /// that with `None`. A transfer that a broken link interrupts goes on after its last whole piece.
+    pub fn limit_delta_bytes(&mut self, bytes: Option<usize>) {
+        self.delta_bytes = bytes.unwrap_or(usize::MAX).min(self.config.max_delta_bytes);
+    }
+
+    /// Returns the peers that owe an answer whose time is over.
+    pub fn overdue_repair_sources(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
+        self.repairs
+            .values()
+            .filter(move |repair| repair.due <= now)
+            .filter_map(|repair| repair.asked.as_ref())
+    }
+
     /// Handles that the answers of a peer wait behind other data on its link. To repeat a request would only add to that.
     pub fn handle_full_link(&mut self, peer: &IncarnationId, now: Instant) {
         for repair in self.repairs.values_mut().filter(|repair| repair.asked.as_ref() == Some(peer)) {
             repair.due = repair.due.max(now + self.config.pull_timeout);
+        }
+    }
+
+    /// Handles that the beginning of a long delta of one of these sets has arrived on a quiet link. Call this again without
+    /// sets when the delta is complete. Until then, lanes that the peer owns or was asked for are not requested, unless the
+    /// link is [silent](Node::handle_silence).
+    pub fn handle_arriving_delta(&mut self, peer: &IncarnationId, sets: &[SetId]) {
+        if let Some(told) = self.links.get_mut(peer).and_then(|link| link.told.as_mut()) {
+            told.arriving = sets.to_vec();
         }
     }
 
@@ -146,6 +169,16 @@ impl Node {
     fn request_lane_from_next_peer(&mut self, set: SetId, incarnation_id: &IncarnationId, now: Instant) {
         if !self.members.contains_key(incarnation_id) || !self.needs_repair(set, incarnation_id) {
             self.repairs.remove(&(set, incarnation_id.clone()));
+            return;
+        }
+        let is_sending = |peer| {
+            let told = self.links.get(peer).and_then(|link| link.told.as_ref());
+            told.is_some_and(|told| !told.is_silent && told.arriving.contains(&set))
+        };
+        if let Some(repair) = self.repairs.get_mut(&(set, incarnation_id.clone()))
+            && repair.asked.iter().chain([incarnation_id]).any(is_sending)
+        {
+            repair.due = now + self.config.pull_timeout;
             return;
         }
         let attempts = self.repairs.get(&(set, incarnation_id.clone())).map_or(0, |repair| repair.attempts);

@@ -32,8 +32,8 @@ impl Node {
     /// - An incarnation that a later one has superseded loses its elements part by part, and is dropped then.
     /// - So does one that is forgotten or said to have left, as long as it is the only node that is not live.
     ///
-    /// Heads and acknowledgements still tell only of whole states. Sets with [adopted](crate::Orphans::Adopted) entries are
-    /// not concerned, because an entry that has lost is pruned, and its winner must not be taken back.
+    /// Heads and acknowledgements still tell only of whole states. Sets with [adopted](crate::Orphans::Adopted) entries come
+    /// piece by piece, but go at once. An entry that such a piece beats is kept until the transfer is complete.
     pub fn work_in_turns(&mut self) {
         self.withdrawals.get_or_insert_default();
     }
@@ -49,7 +49,7 @@ impl Node {
         Delta { set, replica: incarnation_id, interval }: &Delta,
         now: Instant,
     ) {
-        if self.changes_set_in_steps(*set)
+        if self.withdrawals.is_some()
             && let Some(lane) = self.sets[usize::from(set.0)].get_or_create_lane_copy(incarnation_id)
         {
             let change = lane.make_piece_visible(interval);
@@ -65,9 +65,12 @@ impl Node {
         change: Change,
         now: Instant,
     ) {
-        if let Some(lane) = self.sets[usize::from(set.0)].get_or_create_lane_copy(incarnation_id) {
-            let change = lane.count_change(change);
-            self.report(set, incarnation_id, change, now);
+        let index = usize::from(set.0);
+        let Some(lane) = self.sets[index].get_or_create_lane_copy(incarnation_id) else { return };
+        let (had_pieces, change) = (lane.has_visible_pieces(), lane.count_change(change));
+        self.report(set, incarnation_id, change, now);
+        if let Some(registers) = self.registers[index].as_mut().filter(|it| had_pieces && it.adopts()) {
+            registers.remove_beaten_by(&self.sets[index], incarnation_id, now + self.config.prune_after);
         }
     }
 

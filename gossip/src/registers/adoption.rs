@@ -50,7 +50,7 @@ impl StampedSetIndex {
             let location = EntryLocation { hash, slot, dot };
             let Some(own) = RankedEntry::in_lane(location, incarnation_id, element) else { continue };
             if self
-                .ranked_entries_of_key(set, hash, element.key())
+                .lasting_entries_of_key(set, hash, element.key())
                 .all(|it| it.location == location || it.write() < own.write())
             {
                 let writer = own.header.writer(incarnation_id);

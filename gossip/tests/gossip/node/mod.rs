@@ -3,6 +3,7 @@
 mod between;
 mod registers;
 mod script;
+mod transfers;
 mod turns;
 
 use std::sync::Arc;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use rumormq_gossip::{Config, Event, Node, Stamp, Status};
+use rumormq_gossip::{Config, Event, Message, Node, Stamp, Status};
 
-use crate::node::script::{ROUTES, SESSIONS, SETS, Script, incarnation_id};
+use crate::node::script::{RETAINED, ROUTES, SESSIONS, SETS, Script, incarnation_id};
 
 const KEYS: usize = 300;
 
@@ -107,4 +107,51 @@ fn the_pieces_of_a_failed_transfer_are_taken_back() {
     assert!(added[0] > 0);
     assert_eq!(removed, [0, added[0]]);
     assert_eq!(script.node("a").winner_count(SESSIONS), 0);
+}
+
+/// Gives `a` the first piece of the retained messages of `b`. One of them beats a value of `a`.
+fn with_first_retained_piece() -> Script {
+    let (mut script, [a, b]) = (script(), ["a", "b"].map(|name| incarnation_id(name, 1)));
+    let now = script.now;
+    script.node("a").restore(RETAINED, b"0", Some(b"old"), Stamp(1), now);
+    for key in 0..KEYS {
+        script.node("b").restore(RETAINED, key.to_string().as_bytes(), Some(b"new"), Stamp(2), now);
+    }
+    for (at, peer, hello) in
+        [("a", &b, script.nodes["b"].hello(now)), ("b", &a, script.nodes["a"].hello(now))]
+    {
+        assert!(script.node(at).handle_quiet_link_up(peer.clone(), hello, now));
+    }
+    while let Some((_, message)) = script.node("b").poll_transmit() {
+        if matches!(&message, Message::Delta(delta) if delta.set == RETAINED) {
+            script.node("a").handle_message(&b, message, now).unwrap();
+        }
+    }
+    script.node("b").handle_link_down(&a, now);
+    script
+}
+
+fn first_retained_value(script: &mut Script) -> Vec<u8> {
+    script.node("a").winner(RETAINED, b"0").unwrap().entry.value().unwrap().to_vec()
+}
+
+#[test]
+fn retained_messages_count_as_they_arrive_and_beaten_ones_go_with_the_last() {
+    let mut script = with_first_retained_piece();
+    assert!((2..KEYS as u64 / 4).contains(&script.node("a").winner_count(RETAINED)));
+    assert_eq!(first_retained_value(&mut script), b"new");
+    script.link("a", "b");
+    script.observe_all_alive();
+    script.pass(Duration::from_secs(10), &[]);
+    assert_eq!(script.node("a").winner_count(RETAINED), KEYS as u64);
+    assert_eq!(script.node("a").elements_of(RETAINED, &incarnation_id("a", 1)).count(), 0);
+}
+
+#[test]
+fn a_retained_message_that_an_unfinished_transfer_beats_is_not_lost() {
+    let mut script = with_first_retained_piece();
+    let now = script.now;
+    script.node("a").handle_link_down(&incarnation_id("b", 1), now);
+    script.pass(Duration::from_secs(10), &[]);
+    assert_eq!(script.node("a").elements_of(RETAINED, &incarnation_id("a", 1)).count(), 1);
 }
