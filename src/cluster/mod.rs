@@ -29,6 +29,7 @@
 //! | `stream` | | has the two ends of a stream |
 //! | `host` | | is the interface to the broker |
 //! | `hop` | | queues and packs the frames of many nodes for one link or WAN link |
+//! | `window` | | limits the unanswered bytes to all slow peers together |
 //! | `link` | | opens a connection between two nodes |
 //! | `quic` | | has connections that survive loss, on the socket of the membership gossip |
 //! | `link_state` | | judges links, and computes the paths through them |
@@ -72,6 +73,7 @@ mod timekeeping;
 pub mod transport;
 pub mod wakeups;
 pub mod wan_link;
+pub mod window;
 pub mod wire;
 
 use std::sync::{Arc, Weak};

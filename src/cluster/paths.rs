@@ -12,12 +12,14 @@ use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
 use super::link_state::{
-    LinkEntries, LinkMeasurements, LinkStateGraph, Path, PathDelay, PublishedLinkQuality,
+    FAST, LinkEntries, LinkMeasurements, LinkStateGraph, Path, PathDelay, PublishedLinkQuality,
     UNMEASURED_PATH_ROUND_TRIP, is_slow,
 };
 use super::membership::{Link, Peer, RelayPath};
 use super::sets::{LINK_STATE_SET, ReplicatedSets, SetReplication};
 use super::transport::ClusterTransport;
+use super::wakeups::BUSY_JOB_TICK_EVERY;
+use super::window::SendClass;
 use super::wire::origin_id_of;
 use super::wire::relay::RoutedHead;
 use crate::thin::CollectBTree;
@@ -72,8 +74,10 @@ impl PeerPaths {
             own.insert(link.origin, entry);
             links.insert(link.origin, link);
         }
+        // A change that waits for room may be obsolete when it leaves. On a network that has just become slow, it fills the queue.
+        let is_held = network.is_lan_doubtful || self.context.window.is_waiting(SendClass::Control);
         let (me, is_changed, next) = self.sets.with_replication(now, |it| {
-            it.node.handle_network(network.delay, network.pause());
+            it.handle_network(network, &self.context.window);
             for link in links.values() {
                 match (link.is_silent(), it.node.link_graph().answers(&link.incarnation_id, now)) {
                     (true, true) => it.node.handle_silence(&link.incarnation_id, now),
@@ -81,10 +85,19 @@ impl PeerPaths {
                     _ => {}
                 }
             }
-            (it.node.me().clone(), state.read(it, own), state.publish_own_links(&mut it.node, network, now))
+            (
+                it.node.me().clone(),
+                state.read(it, own),
+                state.publish_own_links(&mut it.node, network, is_held, now),
+            )
         });
         let kind = (is_slow(network), network.is_thin);
-        if std::mem::replace(&mut state.kind, kind) != kind || is_changed {
+        let is_new_kind = std::mem::replace(&mut state.kind, kind) != kind;
+        if is_new_kind {
+            // An idle link would learn of it only with its next ping.
+            links.values().for_each(|link| link.wake_watch.notify_one());
+        }
+        if is_new_kind || is_changed {
             state.paths = state.graph.paths(origin_id_of(&me), &state.own);
             // On a shared channel, two hops take twice the airtime of one.
             state.paths.extend(
@@ -196,6 +209,10 @@ impl PeerPaths {
             proof,
             silent_since,
             network,
+            lan_confirmed: self
+                .transport
+                .lan_confirmed()
+                .max((proof.answered <= proof.asked + FAST).then_some(proof.asked)),
             packets: &|| link.packets.read(),
             is_heard: silent_since.is_none() || self.transport.answers_since(&link.incarnation_id).is_some(),
         };
@@ -288,6 +305,7 @@ impl PathsState {
         &mut self,
         node: &mut Node,
         network: NetworkConditions,
+        is_held: bool,
         now: Instant,
     ) -> Option<Instant> {
         let (own, published) = (&self.own, &self.published);
@@ -309,6 +327,9 @@ impl PathsState {
         };
         if let Some(due) = self.published_at.map(|at| at + hold).filter(|due| now < *due) {
             return Some(due);
+        }
+        if is_held {
+            return Some(now + network.delay.max(BUSY_JOB_TICK_EVERY));
         }
         self.published_at = Some(now);
         let former = std::mem::replace(&mut self.published, self.own.clone());

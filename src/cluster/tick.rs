@@ -102,6 +102,7 @@ pub(super) async fn run(cluster: Arc<Cluster>) {
         let now = clock::now();
         cluster.sets.with_replication(now, |replication| {
             replication.node.handle_wall_clock(clock::cluster_ms());
+            replication.defer_queued_repairs(&context.peers, now);
             replication.node.handle_tick(now);
         });
         if now < due {

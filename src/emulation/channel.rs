@@ -59,7 +59,7 @@ impl<T> EmulatedIpChannel<T> {
             Some((_, queue)) => queue.push_back(packet),
             None => turns.push_back((from, [packet].into())),
         }
-        (len + (ETHERNET_HEADER + IP_HEADER) * len.div_ceil(IP_PAYLOAD_MAX)) as u64
+        frame_bytes(len)
     }
 
     /// Returns the next packet that has arrived.
@@ -103,6 +103,11 @@ impl<T> EmulatedIpChannel<T> {
         }
         self.media.retain(|_, medium| medium.free_at > now);
     }
+}
+
+/// Returns the bytes of the frames for a packet with `len` bytes behind its IP header.
+pub(super) fn frame_bytes(len: usize) -> u64 {
+    (len + (ETHERNET_HEADER + IP_HEADER) * len.div_ceil(IP_PAYLOAD_MAX)) as u64
 }
 
 /// The generator SplitMix64.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use super::channel::EmulatedIpChannel;
+use super::channel::{EmulatedIpChannel, frame_bytes};
 use super::tcp::{self, EmulatedTcp, StreamEvent, TcpSegment};
 use super::{NetworkProfile, NodePair};
 
@@ -52,6 +52,7 @@ struct EmulatedTcpEndpoint {
     nodes: NodePair,
     tcp: EmulatedTcp,
     timer: Option<Duration>,
+    wire_bytes: u64,
 }
 
 enum IpPayload<D> {
@@ -101,8 +102,10 @@ impl<D> NetworkEmulator<D> {
     /// Begins the handshake of a stream. `id` is an even number that was not used before.
     pub fn connect(&mut self, now: Duration, (from, to): NodePair, id: EndId) {
         for (end, nodes) in [(id, (from, to)), (id + 1, (to, from))] {
-            self.ends
-                .insert(end, EmulatedTcpEndpoint { nodes, tcp: EmulatedTcp::new(end == id), timer: None });
+            self.ends.insert(
+                end,
+                EmulatedTcpEndpoint { nodes, tcp: EmulatedTcp::new(end == id), timer: None, wire_bytes: 0 },
+            );
         }
         self.flush(now, id);
     }
@@ -136,6 +139,11 @@ impl<D> NetworkEmulator<D> {
     /// Returns the number of segments that an end has sent, and of the retransmissions among them.
     pub fn packets(&self, id: EndId) -> Option<(u64, u64)> {
         self.ends.get(&id).map(|end| end.tcp.packets())
+    }
+
+    /// Returns the bytes of the Ethernet frames that an end has sent.
+    pub fn wire_bytes(&self, id: EndId) -> Option<u64> {
+        self.ends.get(&id).map(|end| end.wire_bytes)
     }
 
     /// Returns the next delivery. `passes` can drop each packet that arrives; for TCP it also gets the receiving end.
@@ -209,6 +217,7 @@ impl<D> NetworkEmulator<D> {
         if let Some(at) = std::mem::replace(&mut end.timer, end.tcp.poll_timeout()) {
             self.timers.remove(&(at, id));
         }
+        end.wire_bytes += segments.iter().map(|it| frame_bytes(it.size())).sum::<u64>();
         self.timers.extend(end.timer.map(|at| (at, id)));
         if end.tcp.has_timed_out() {
             return self.reset(id);

@@ -90,7 +90,8 @@ fn a_heal_over_a_thin_link_is_timed_and_names_the_lag() {
             let names = |it: &OverdueLag| (it.lane.node.name.to_string(), it.lane.set.0, it.missing);
             assert!(lags.iter().any(|it| names(it) == ("n2@127.0.1.2".to_owned(), 0, 200)), "{lags:?}");
         }
-        script.awaits("the routes arrive", 10 * MINUTE, |it| it.view(2).members[0].routes == 200);
+        // They take 13 s if they cross the link once.
+        script.awaits("the routes arrive", 20_000, |it| it.view(2).members[0].routes == 200);
         let took = script.nodes.world.now() - healed;
         await_state(script, &[1, 2], Converged, SOON);
         let last = known(script, 2).recent[0];

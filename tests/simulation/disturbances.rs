@@ -7,6 +7,7 @@
 //! | `ferry` | The last node is in range for 20 s in every 2 minutes. |
 //! | `picture` | A client retains 100 kB of random bytes. |
 //! | `newcomer` | A node joins a cluster that retains 1,000 messages of 5 kB. |
+//! | `mixed` | `leave`, `picture` and `fades` together, on a network that the seed draws. |
 //!
 //! The rule: when a disturbance has ended and the waiting messages have arrived, traffic is back at its idle level within a
 //! minute. Meanwhile, the nodes do not overload the channel, and take no running node for dead.
@@ -41,6 +42,8 @@ struct Trial {
     readings: Option<Arc<Mutex<Readings>>>,
     /// The bytes that all nodes have offered in each second.
     offered: Vec<u64>,
+    /// The nodes' own count of their bytes before the first of these seconds.
+    counted_before: f64,
     /// Each node that has shown a member as dead, with that member.
     deaths: BTreeSet<(HostId, String)>,
     findings: Vec<String>,
@@ -50,8 +53,27 @@ impl Trial {
     /// Starts a cluster on `first`. It is judged by `network`.
     fn start(seed: u64, first: NetworkProfile, network: NetworkProfile) -> Trial {
         let script = settled(seed, NetworkProfile { nodes: network.nodes, ..first });
-        let (readings, offered, deaths, findings) = Default::default();
-        Trial { script, network, random: Random::of(seed, 0), readings, offered, deaths, findings }
+        let (readings, offered, counted_before, deaths, findings) = Default::default();
+        Trial {
+            script,
+            network,
+            random: Random::of(seed, 0),
+            readings,
+            offered,
+            counted_before,
+            deaths,
+            findings,
+        }
+    }
+
+    /// Starts a cluster and its readings on a LAN, and then moves it to `network`.
+    fn after_lan(seed: u64, network: NetworkProfile, lasts: Millis) -> Trial {
+        let mut trial = Trial::start(seed, named("lan"), network);
+        trial.begin_readings(lasts);
+        trial.script.nodes.world.run(10_000);
+        trial.script.nodes.world.network().take_sent();
+        trial.script.nodes.world.network().change_to(network);
+        trial
     }
 
     /// Starts the readings. Measurements begin here.
@@ -60,7 +82,16 @@ impl Trial {
         self.script.nodes.world.network().take_sent();
     }
 
+    /// Returns the bytes that all nodes have sent, by their own metrics.
+    fn counted(&mut self) -> f64 {
+        let nodes = &mut self.script.nodes;
+        nodes.members().into_iter().filter_map(|node| nodes.metric(node, "cluster_wire_bytes_total")).sum()
+    }
+
     fn run(&mut self, seconds: usize) {
+        if self.offered.is_empty() {
+            self.counted_before = self.counted();
+        }
         for _ in 0..seconds {
             self.deaths.extend(deaths_until(&mut self.script, 1000, || false));
             let sent = self.script.nodes.world.network().take_sent();
@@ -98,6 +129,26 @@ impl Trial {
         }
     }
 
+    /// Returns whether each node shows at least this number of retained messages.
+    fn all_retain(&mut self, messages: usize) -> bool {
+        let nodes = &mut self.script.nodes;
+        nodes
+            .members()
+            .into_iter()
+            .all(|node| nodes.metric(node, "retained_messages") >= Some(messages as f64))
+    }
+
+    /// Lets the channel fade again and again, until this second of the measurements.
+    fn fade_until(&mut self, second: usize) {
+        while self.offered.len() < second {
+            let (period, dead) = (10 + self.random.below(11), 1 + self.random.below(4));
+            self.run(period - dead);
+            self.script.nodes.world.network().set_loss(100.0);
+            self.run(dead);
+            self.script.nodes.world.network().set_loss(self.network.loss_percent);
+        }
+    }
+
     /// Runs until all nodes retain these messages, and judges the bytes beyond those of the readings. `begin` starts the
     /// transfer to this number of nodes.
     fn transfer(
@@ -111,13 +162,12 @@ impl Trial {
         let usual = self.offered[before - WINDOW..].iter().sum::<u64>() as f64 / WINDOW as f64;
         begin(self);
         let limit = MINUTE + 4 * self.network.time_for(all).as_millis() as Millis;
-        self.run_until("all nodes have the retained messages", limit, |it| {
-            let nodes = &mut it.script.nodes;
-            nodes
-                .members()
-                .into_iter()
-                .all(|node| nodes.metric(node, "retained_messages") == Some(messages as f64))
-        });
+        self.run_until(
+            "all nodes have a retained message",
+            limit / messages.isqrt() as Millis + MINUTE,
+            |it| it.all_retain(1),
+        );
+        self.run_until("all nodes have the retained messages", limit, |it| it.all_retain(messages));
         let during = &self.offered[before..];
         let copies = (during.iter().sum::<u64>() as f64 - usual * during.len() as f64) / all as f64;
         self.judge(
@@ -128,7 +178,7 @@ impl Trial {
 
     /// Lets the readings end, and returns all findings. 95 % of the readings may take `delay_max`. The node `ferry` was
     /// out of range at times, so it may count as dead, and its readings may be late.
-    fn finish(mut self, delay_max: Millis, ferry: Option<HostId>) -> Vec<String> {
+    fn finish(&mut self, delay_max: Millis, ferry: Option<HostId>) -> Vec<String> {
         let readings = self.readings.take().expect("the readings have begun");
         let limit = readings.lock().ends.saturating_sub(self.script.nodes.world.now()) + 5 * MINUTE;
         self.run_until("all readings have arrived", limit, |_| readings.lock().is_complete());
@@ -139,6 +189,11 @@ impl Trial {
         self.judge(
             most <= OFFERED_MAX,
             format!("over {WINDOW} s, the nodes offer up to {:.0} %", 100.0 * most),
+        );
+        let counted = (self.counted() - self.counted_before) / self.offered.iter().sum::<u64>() as f64;
+        self.judge(
+            (0.9..=1.1).contains(&counted),
+            format!("the metrics count {:.0} % of the bytes", 100.0 * counted),
         );
 
         let is_true = |(node, dead): &(HostId, String)| {
@@ -155,7 +210,7 @@ impl Trial {
         delays.sort_unstable();
         let delay = percentile(&delays, 95);
         self.judge(delay <= delay_max, format!("95 % of {} readings arrive within {delay} ms", delays.len()));
-        self.findings
+        std::mem::take(&mut self.findings)
     }
 }
 
@@ -170,24 +225,39 @@ fn calm(seed: u64, network: NetworkProfile) -> Vec<String> {
 }
 
 fn leave(seed: u64, network: NetworkProfile) -> Vec<String> {
-    let mut trial = Trial::start(seed, named("lan"), network);
-    trial.begin_readings(3 * MINUTE);
-    trial.script.nodes.world.run(10_000);
-    trial.script.nodes.world.network().take_sent();
-    trial.script.nodes.world.network().change_to(network);
-    trial.finish(usual_delay_max(network), None)
+    let mut trial = Trial::after_lan(seed, network, 3 * MINUTE);
+    let mut findings = trial.finish(usual_delay_max(network), None);
+    trial.script.nodes.world.network().change_to(NetworkProfile { nodes: network.nodes, ..named("lan") });
+    trial.run(10);
+    trial.retain(20, 100_000);
+    trial.run_until("back on a LAN, all nodes have 2 MB", 1000, |it| it.all_retain(20));
+    findings.append(&mut trial.findings);
+    findings
 }
 
 fn fades(seed: u64, network: NetworkProfile) -> Vec<String> {
     let mut trial = Trial::start(seed, network, network);
     trial.begin_readings(3 * MINUTE);
-    while trial.offered.len() < 170 {
-        let (period, dead) = (10 + trial.random.below(11), 1 + trial.random.below(4));
-        trial.run(period - dead);
-        trial.script.nodes.world.network().set_loss(100.0);
-        trial.run(dead);
-        trial.script.nodes.world.network().set_loss(network.loss_percent);
-    }
+    trial.fade_until(170);
+    trial.finish(usual_delay_max(network) + 4_000, None)
+}
+
+/// Leaves a LAN for a network between `radio` and `wifi`, on which a picture spreads during fades.
+fn mixed(seed: u64, _: NetworkProfile) -> Vec<String> {
+    let mut random = Random::of(seed, 1);
+    let network = NetworkProfile {
+        nodes: 3 + random.below(6) as u16,
+        bits_per_second: Some(150_000 + random.below(850_000) as u64),
+        round_trip_ms: 20 + random.below(180) as u64,
+        loss_percent: random.below(11) as f64,
+        ..named("radio")
+    };
+    println!("{network:?}");
+    let mut trial = Trial::after_lan(seed, network, 3 * MINUTE);
+    trial.run(5 + random.below(30));
+    trial.retain(1, 100_000);
+    trial.fade_until(160);
+    trial.run_until("all nodes have the picture", MINUTE, |it| it.all_retain(1));
     trial.finish(usual_delay_max(network) + 4_000, None)
 }
 
@@ -199,6 +269,7 @@ fn ferry(seed: u64, network: NetworkProfile) -> Vec<String> {
     trial.script.subscribe(&on_board, "readings/1");
     trial.begin_readings(CONTACTS * 2 * MINUTE);
     let readings = trial.readings.clone().expect("the readings have begun");
+    readings.lock().ferry = Some(ferry);
     for contact in 1..=CONTACTS {
         trial.script.separate(&[ferry], &shore, true);
         trial.run(100);
@@ -264,27 +335,33 @@ fn a_channel_that_stays_dead_has_findings() {
 }
 
 #[test]
-#[ignore = "long"]
-fn long_leave() {
+#[ignore = "slow"]
+fn nodes_leave_a_lan_and_return() {
     check_on_slow_network(leave);
 }
 
 #[test]
-#[ignore = "long"]
-fn long_fades() {
+#[ignore = "slow"]
+fn nodes_bear_fades() {
     check_on_slow_network(fades);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_picture_crosses_the_channel_once_for_each_node() {
+    check_on_slow_network(picture);
+}
+
+#[test]
+#[ignore = "slow"]
+fn nodes_bear_a_mix_of_events_on_a_random_network() {
+    check_on_slow_network(mixed);
 }
 
 #[test]
 #[ignore = "long"]
 fn long_ferry() {
     check_on_slow_network(ferry);
-}
-
-#[test]
-#[ignore = "long"]
-fn long_picture() {
-    check_on_slow_network(picture);
 }
 
 #[test]

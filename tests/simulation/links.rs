@@ -209,7 +209,7 @@ fn a_session_moves_on_satellite() {
 fn a_link_that_loses_long_packets_holds_no_publisher_up_and_is_reported() {
     isolated(|seed| {
         for (ends, [default, ..]) in ENDS {
-            let mut script = start(seed, NetworkProfile { mtu: Some(1100), ..path(10, 40, 0, 0.0) }, default);
+            let mut script = start(seed, NetworkProfile { mtu: Some(800), ..path(10, 40, 0, 0.0) }, default);
             let (_subscriber, publisher) =
                 (script.subscriber(2, "subscriber", "t"), script.client(1, "publisher"));
             let (mut random, mut summaries) = (Random::of(seed, 0), Vec::new());

@@ -27,6 +27,7 @@ pub struct Connection {
 }
 
 /// The content of a CONNECT.
+#[derive(Clone, Copy)]
 pub struct Login<'a> {
     pub id: &'a str,
     pub version: ProtocolVersion,

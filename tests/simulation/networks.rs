@@ -46,6 +46,10 @@ pub fn deaths_until(
     let mut deaths = BTreeSet::new();
     script.nodes.run_until(limit, |nodes| {
         for node in nodes.members() {
+            // A node that is still starting has no view to ask.
+            if nodes.world.is_running(node) && !nodes.is_ready(node) {
+                continue;
+            }
             let members = nodes.ask(node, |view| view.cluster().members).expect("the node answers");
             deaths.extend(
                 members.into_iter().filter(|it| it.state == MemberState::Dead).map(|it| (node, it.name)),

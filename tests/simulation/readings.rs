@@ -42,6 +42,8 @@ pub struct Readings {
     pub wills: Vec<HostId>,
     /// The time by which the last reading is due.
     pub ends: Millis,
+    /// The node that is out of range at times. It may disconnect its sensor, whose will another node has published.
+    pub ferry: Option<HostId>,
     /// The number of sensors that have connected, and of those that have an answer to each of their publishes.
     connected: usize,
     finished: usize,
@@ -132,7 +134,10 @@ async fn publish(node: HostId, load: Load, readings: Arc<Mutex<Readings>>) -> io
                 let payload = format!("[{node:2},{due:8},\"{values}\"]");
                 connection.send(Packet::Publish(mqtt::publish(&topic, &payload, QoS::AtLeastOnce, packet_id))).await?;
             }
-            frame = connection.receive() => if let Packet::PubAck(ack) = frame?.packet() {
+            frame = connection.receive() => if frame.is_err() && readings.lock().ferry == Some(node) {
+                connection = Connection::open(node, login).await?.0;
+                sent -= std::mem::take(&mut in_flight).len() as u64;
+            } else if let Packet::PubAck(ack) = frame?.packet() {
                 let (due, mut readings) = (in_flight.remove(&ack.packet_id).expect("a publish"), readings.lock());
                 readings.acknowledged.extend((!ack.reason.is_error()).then_some((node, due)));
                 readings.finished += usize::from(sent == count && in_flight.is_empty());

@@ -41,7 +41,8 @@ impl DialTimers {
         let with_data =
             members.iter().map(|(name, _)| name).filter(|name| has_data(name)).cloned().collect_set();
         members.small_code_sort_by_key(|(name, it)| {
-            (transport.dialer().failures(name), !it.status.heard, !with_data.contains(name))
+            let (is_heard, has_data) = (it.status.heard, with_data.contains(name));
+            (!(is_heard && has_data), transport.dialer().failures(name), !is_heard, !has_data)
         });
         let lacks_link = !members.is_empty();
         members.into_iter().for_each(|(name, member)| dial_member(cluster, name, member, now));

@@ -52,7 +52,13 @@ impl Cluster {
         endpoint: ClusterSockets,
     ) -> Result<(), StartError> {
         let accepts = self.context.config.transport != TransportChoice::Tcp;
-        let quic = QuicEndpoint::start(endpoint.udp, accepts, self.context.counters.quic_dropped.clone());
+        let counters = &self.context.counters;
+        let quic = QuicEndpoint::start(
+            endpoint.udp,
+            accepts,
+            counters.quic_dropped.clone(),
+            counters.wire_bytes.clone(),
+        );
         let quic = self.transport.set_quic(quic.map_err(StartError::Socket)?);
         if let Some(neighbourhood) = LocalNetworkView::start(self.clone()) {
             self.transport.spawn(neighbourhood.run());

@@ -20,6 +20,7 @@ use crate::cluster::link::{
 };
 use crate::cluster::link_state::LinkTransport;
 use crate::cluster::membership::{Link, Peer};
+use crate::cluster::observe::TcpWireMeter;
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{clock, spawn_in};
 
@@ -49,6 +50,7 @@ pub async fn run(
     let (began, dialled) = (clock::now(), accepts.is_some());
     let credentials = cluster.transport.credentials();
     let mut greeted_as = None;
+    let wire = Arc::new(TcpWireMeter::new(carrier.packets(), cluster.context.counters.wire_bytes.clone()));
     let shake = async {
         let theirs = exchange_preambles(&mut stream, &credentials).await?;
         if theirs == LinkSecurityPreamble::INVITATION && !dialled {
@@ -60,14 +62,16 @@ pub async fn run(
     };
     let shake = cluster.transport.within(LINK_HANDSHAKE_TIMEOUT, HANDSHAKE_TIMEOUT_ROUND_TRIPS, delay, shake);
     let established = if dialled {
-        shake.await.map_err(|_| LinkError::Silent)??
+        shake.await.map_err(|_| LinkError::Silent)
     } else {
         let place = cluster.transport.handshakes().enter();
         tokio::select! {
-            established = shake => established.map_err(|_| LinkError::Late)??,
+            established = shake => established.map_err(|_| LinkError::Late),
             () = place.lost() => return Err(LinkError::CrowdedOut),
         }
     };
+    wire.update();
+    let established = established??;
     greeted_as.iter().for_each(|own| {
         cluster.context.counters.sent.membership().inc_by(credentials.handshake_len(own) as u64)
     });
@@ -76,7 +80,7 @@ pub async fn run(
     let (link, gossip) = cluster.admit_link(
         &own.incarnation_id,
         &mut established,
-        &carrier,
+        (&carrier, wire),
         remote,
         dialled,
         clock::since(began),
@@ -127,7 +131,7 @@ pub async fn run(
     // The reader wakes the writer for each answer. If they were one task, that task would wake itself, and for that the
     // runtime wakes another thread. The writer ends when the set is dropped.
     let ((read, write), mut writing) = (stream.into_halves(), JoinSet::new());
-    let writer = LinkWriter::new(cluster.sets.clone(), link.clone(), end.clone(), carrier, is_compressed);
+    let writer = LinkWriter::new(&cluster, link.clone(), end.clone(), carrier, is_compressed);
     spawn_in(&mut writing, writer.run(write, sealer));
     let result = tokio::select! {
         result = reader.run(&end, LinkInput { read, opener, sealed: input, plain }) => result,
@@ -135,6 +139,7 @@ pub async fn run(
         Some(result) = writing.join_next() => result.map_err(io::Error::from)?,
         () = link.closed.notified() => Err(LinkError::Superseded),
     };
+    link.wire.update();
     if let (RemoteEnd::Peer(peer), Ok(()) | Err(LinkError::Io(_))) = (&end, &result)
         && link.transport == LinkTransport::Tcp
         && !link.pings.lock().was_recently_silent(clock::now())

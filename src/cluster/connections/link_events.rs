@@ -16,8 +16,9 @@ use crate::cluster::host::confirm_all;
 use crate::cluster::link::{
     EstablishedStream, Halves, LinkError, LinkHello, LinkPingState, SUPPORTED_PROTOCOLS, TransportHandle,
 };
-use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
+use crate::cluster::link_state::{FAST, LinkLivenessProof, LinkTransport, is_slow};
 use crate::cluster::membership::{Link, Peer, RelayedPeers};
+use crate::cluster::observe::TcpWireMeter;
 use crate::cluster::stream::Received;
 use crate::cluster::wire::{kind, origin_id_of};
 use crate::machine::clock;
@@ -51,7 +52,7 @@ impl Cluster {
         &self,
         me: &IncarnationId,
         EstablishedStream { hello, protocol, certificates, .. }: &mut EstablishedStream<Halves>,
-        carrier: &TransportHandle,
+        (carrier, wire): (&TransportHandle, Arc<TcpWireMeter>),
         remote: SocketAddr,
         dialled: bool,
         handshake: Duration,
@@ -89,7 +90,10 @@ impl Cluster {
             packets: carrier.packets(),
             certificates: std::mem::take(certificates),
             dialled_by: dialled_by.clone(),
-            wake: Notify::new(),
+            wake: Arc::default(),
+            window: self.context.window.clone(),
+            transport_round_trip: carrier.round_trip(),
+            wire,
             closed: Notify::new(),
             started: now,
             handshake,
@@ -102,6 +106,9 @@ impl Cluster {
             heard_micros: AtomicU64::new(0),
             partial_micros: AtomicU64::new(0),
             has_long_frame: false.into(),
+            has_unsent: false.into(),
+            is_within_frame: false.into(),
+            awaits_background: false.into(),
             pings: Mutex::new(LinkPingState::new(self.transport.conditions(), now)),
             wake_watch: Notify::new(),
         });
@@ -224,10 +231,15 @@ impl Cluster {
     }
 
     pub(crate) fn handle_pong(&self, link: &Link, round_trip: Duration, now: Instant) {
+        self.context.loss_probes.handle_pong(round_trip);
         self.transport.handle_round_trip(round_trip);
         let network = self.transport.conditions();
+        // A probe shows whether the network has become slow, or the link has only lost a packet.
+        if round_trip > FAST && link.round_trip() <= FAST && !is_slow(network) {
+            self.transport.doubt(&link.incarnation_id);
+        }
         self.sets.with_replication(now, |replication| {
-            replication.node.handle_network(network.delay, network.pause());
+            replication.handle_network(network, &self.context.window);
             replication.node.handle_pong(&link.incarnation_id, round_trip, now);
         });
     }

@@ -14,6 +14,7 @@ use tokio::time::timeout;
 
 use super::frame_handler::FrameHandler;
 use super::link::RemoteEnd;
+use super::link_source::BACKGROUND_SETS;
 use super::routed::RoutedFrameHandlers;
 use crate::cluster::Cluster;
 use crate::cluster::hop::{HopDecoderOutput, HopRecordDecoder, SlowHopReader};
@@ -21,7 +22,6 @@ use crate::cluster::link::{LinkError, ReadHalf, RecordOpener, decode_frame_body,
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::stream::Received;
 use crate::cluster::wan_link::WanLink;
-use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
@@ -88,6 +88,7 @@ impl<'a> LinkReader<'a> {
             }
             plain.drain(..plain.len() - rest.len());
             is_partial = !plain.is_empty() || !sealed.is_empty() || !self.records.1.is_empty();
+            self.link.is_within_frame.store(is_partial, Ordering::Relaxed);
             if plain.is_empty() && plain.capacity() > 4 * LINK_READ_BYTES_MAX {
                 plain = Vec::new();
             }
@@ -130,7 +131,22 @@ impl<'a> LinkReader<'a> {
         self.direct.iter_mut().for_each(|(_, handler)| handler.begin(now));
         let result = self.handle_complete_frames(frames, true, now);
         self.answer(|handler| handler.finish(now));
+        self.report_background(now);
         result
+    }
+
+    /// Tells the replicated sets when a background frame begins and ends.
+    fn report_background(&self, now: Instant) {
+        let awaits = self.streams.as_ref().is_some_and(|it| it.awaits_background());
+        if self.link.awaits_background.swap(awaits, Ordering::Relaxed) != awaits {
+            let (peer, sets) = (&self.link.incarnation_id, if awaits { &BACKGROUND_SETS[..] } else { &[] });
+            self.cluster.sets.with_replication(now, |it| {
+                // A link that was replaced must not hold back the requests on its successor.
+                if self.cluster.context.peers.link_to(&peer.name).is_some_and(|it| it.id == self.link.id) {
+                    it.node.handle_arriving_delta(peer, sets);
+                }
+            });
+        }
     }
 
     /// Sends the frames that `take` gets from the frame handler back to the peer. Does nothing on a WAN link.
@@ -223,10 +239,8 @@ impl<'a> LinkReader<'a> {
                 now,
             )?,
             kind::PING => {
-                let sent_micros: u64 = decode_frame_body(frame)?;
-                peer.send_on_link(&link.incarnation_id, |out| {
-                    append_small_frame(out, kind::PONG, &sent_micros)
-                });
+                let sent_micros = decode_frame_body(frame)?;
+                link.with_pings(|pings| pings.pong_due = Some(sent_micros));
             }
             kind::PONG => cluster.handle_pong(link, link.handle_pong(decode_frame_body(frame)?, now), now),
             kind::WANT_QUIC => {

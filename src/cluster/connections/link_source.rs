@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::Message;
+use rumormq_gossip::{Message, SetId};
 
 use super::link::RemoteEnd;
-use crate::cluster::hop::{HopFrameSource, LinkWriteBatch};
-use crate::cluster::link::TailLossProbes;
+use crate::cluster::hop::{HopFrameRole, HopFrameSource, LinkWriteBatch};
+use crate::cluster::link::{LossProbeBudget, TailLossProbes};
 use crate::cluster::membership::Link;
-use crate::cluster::sets::{LINK_STATE_SET, ReplicatedSets};
+use crate::cluster::sets::{LINK_STATE_SET, RETAINED_SET, ReplicatedSets, SITE_LOCAL_RETAINED_SET};
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::kind;
@@ -17,6 +17,14 @@ use crate::cluster::wire::relay::RoutedHead;
 
 /// The most bytes for the directly linked peer in the link's own queue. Further frames stay in the peer's queue.
 const LINK_QUEUE_DIRECT_BYTES_MAX: usize = 4 << 20;
+/// A longer message of the membership is no probe or answer, and can wait for room in the send window.
+const PROBE_BYTES_MAX: usize = 64;
+/// The sets whose long deltas travel in the background.
+pub const BACKGROUND_SETS: [SetId; 2] = [RETAINED_SET, SITE_LOCAL_RETAINED_SET];
+/// The first byte of a gossip frame's body, for a delta, an acknowledgement and a request. The second byte is the set.
+const DELTA: u8 = 0;
+const ACK: u8 = 1;
+const PULL: u8 = 2;
 
 /// The source of the frames on one link.
 pub struct OutgoingFrameSource {
@@ -37,21 +45,14 @@ impl OutgoingFrameSource {
     }
 
     /// Decides, at the time of [`TailLossProbes::due`], whether the next write gets a ping that reveals a lost packet.
-    pub fn handle_probe_due(&mut self, now: Instant) {
-        self.is_probe_due = self.probes.handle_due(self.link.heard(), round_trip(&self.link), now);
+    pub fn handle_probe_due(&mut self, budget: &LossProbeBudget, now: Instant) {
+        self.is_probe_due =
+            self.probes.handle_due(self.link.heard(), round_trip(&self.link), now) && budget.take();
     }
 
-    /// Returns whether the link's queue is too full to take more frames from the peer's queue, where pongs wait, too.
-    pub fn is_backed_up(&self) -> bool {
-        self.link.passing.lock().direct_bytes() >= LINK_QUEUE_DIRECT_BYTES_MAX
-    }
-
-    /// Adds a ping to the next write.
-    pub fn ping(&mut self) {
-        match &self.end {
-            RemoteEnd::Peer(_) => self.is_probe_due = true,
-            RemoteEnd::Site(wan_link) => wan_link.ping(),
-        }
+    /// Returns whether a ping or a pong is due, even without other frames.
+    pub fn has_ping(&self) -> bool {
+        self.is_probe_due || self.link.pings.lock().is_wanted()
     }
 
     /// Takes the frames for one write, including about `passing_bytes` that this node relays for others. The queues are
@@ -67,7 +68,12 @@ impl OutgoingFrameSource {
         self.count_dropped(dropped);
         self.take_own_frames(own, now);
         let carried = self.link.carried.take(self.link.id, now);
-        self.add_ping(own, !carried.is_empty() || !passing.is_empty(), now);
+        if !own.is_empty() || !carried.is_empty() || !passing.is_empty() || self.has_ping() {
+            let is_routed = !carried.is_empty() || !passing.is_empty();
+            let content =
+                if is_routed { WriteReplyExpectation::Questions } else { WriteReplyExpectation::of(own) };
+            self.append_pings(own, content, false, now);
+        }
         LinkWriteBatch { carried, own, passing }
     }
 
@@ -98,15 +104,17 @@ impl OutgoingFrameSource {
         }
     }
 
-    /// Appends a ping to the frames for the peer if one is due. `has_routed` says that other frames go with them.
-    fn add_ping(&mut self, own: &mut Vec<u8>, has_routed: bool, now: Instant) {
-        let content =
-            if has_routed { WriteReplyExpectation::Questions } else { WriteReplyExpectation::of(own) };
-        let (link, is_probe) = (&self.link, std::mem::take(&mut self.is_probe_due));
+    /// Ends a write with the pong and the ping that are due. Returns whether there was a ping.
+    pub fn append_pings(
+        &mut self,
+        own: &mut Vec<u8>,
+        content: WriteReplyExpectation,
+        needs_ping: bool,
+        now: Instant,
+    ) -> bool {
+        let (link, is_probe) = (&self.link, std::mem::take(&mut self.is_probe_due) || needs_ping);
         let mut pings = link.pings.lock();
-        if own.is_empty() && !has_routed && !is_probe && !pings.is_wanted() {
-            return;
-        }
+        pings.pong_due.take().inspect(|sent_micros| append_small_frame(own, kind::PONG, sent_micros));
         let is_due = pings.handle_write(content == WriteReplyExpectation::Questions, is_probe, now);
         if pings.poll_earlier_timeout() {
             link.wake_watch.notify_one();
@@ -127,18 +135,19 @@ impl OutgoingFrameSource {
             );
         }
         tracing::trace!(to = %link.incarnation_id.name, frames = ?kinds_and_lengths(own), "write");
+        is_due
     }
 }
 
 impl HopFrameSource for OutgoingFrameSource {
     fn refill(&mut self, now: Instant) -> bool {
-        let (mut own, routed) = (Vec::new(), self.link.passing.lock().routed_bytes());
-        if !self.is_backed_up() {
+        let mut own = Vec::new();
+        if self.link.passing.lock().direct_bytes() < LINK_QUEUE_DIRECT_BYTES_MAX {
             self.take_own_frames(&mut own, now);
         }
         let carried = self.link.carried.take(self.link.id, now);
-        if let RemoteEnd::Peer(_) = self.end {
-            self.add_ping(&mut own, !carried.is_empty() || routed > 0, now);
+        if !own.is_empty() {
+            tracing::trace!(to = %self.link.incarnation_id.name, frames = ?kinds_and_lengths(&own), "queue");
         }
         self.enqueue(&carried, &own, now);
         !carried.is_empty() || !own.is_empty()
@@ -148,12 +157,34 @@ impl HopFrameSource for OutgoingFrameSource {
         let RemoteEnd::Site(wan_link) = &self.end else { return None };
         self.sets.poll_line(wan_link, is_urgent, now)
     }
+
+    fn role_of(&self, bytes: &[u8]) -> HopFrameRole {
+        let frame = LinkFrame::parse(bytes).ok().flatten().map(|(frame, _)| (frame.kind, frame.body));
+        match frame {
+            Some((kind::GOSSIP, [DELTA, set, ..])) if BACKGROUND_SETS.contains(&SetId(*set)) => {
+                HopFrameRole::Transfer
+            }
+            Some((kind::POSITION, _)) => HopFrameRole::Answer,
+            // The offer of a session must arrive before the acknowledgement of the claim on it.
+            Some((kind::GOSSIP, [ACK, ..])) => HopFrameRole::OrderedAnswer,
+            Some((kind::GOSSIP, _))
+                if WriteReplyExpectation::of(bytes) != WriteReplyExpectation::Questions =>
+            {
+                HopFrameRole::News
+            }
+            Some((kind::MEMBERSHIP, body)) if body.len() > PROBE_BYTES_MAX => HopFrameRole::News,
+            _ if WriteReplyExpectation::of(bytes) == WriteReplyExpectation::Questions => {
+                HopFrameRole::Question
+            }
+            _ => HopFrameRole::Answer,
+        }
+    }
 }
 
 /// Classifies the frames of a write by whether the peer will answer them, which decides whether a ping follows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum WriteReplyExpectation {
-    /// Only pongs and messages of the membership. A ping behind each would keep an idle link busy.
+pub enum WriteReplyExpectation {
+    /// Only messages of the membership. A ping behind each would keep an idle link busy.
     Probes,
     /// Frames that the peer does not answer.
     Answers,
@@ -165,7 +196,7 @@ impl WriteReplyExpectation {
         let mut content = WriteReplyExpectation::Probes;
         while let Ok(Some((frame, length))) = LinkFrame::parse(frames) {
             match frame.kind {
-                kind::PONG | kind::MEMBERSHIP => {}
+                kind::MEMBERSHIP => {}
                 kind::FORWARD_ACK | kind::LETTER_ACK | kind::SHARE_REPORT_ACK | kind::ANSWER => {
                     content = WriteReplyExpectation::Answers
                 }
@@ -178,11 +209,8 @@ impl WriteReplyExpectation {
     }
 }
 
-/// Returns whether the peer will answer this gossip frame: a request, or a delta that is acknowledged. The first two
-/// bytes of the body are the message's variant and its set.
+/// Returns whether the peer will answer this gossip frame: a request, or a delta that is acknowledged.
 fn expects_answer(frame: LinkFrame<'_>) -> bool {
-    const DELTA: u8 = 0;
-    const PULL: u8 = 2;
     matches!(*frame.body, [DELTA | PULL, set, ..] if set != LINK_STATE_SET.0)
 }
 
@@ -198,5 +226,5 @@ fn kinds_and_lengths(mut frames: &[u8]) -> Vec<(u8, usize)> {
 /// Returns the link's round trip, including queueing in the network but no retransmissions.
 fn round_trip(link: &Link) -> Duration {
     let network = link.pings.lock().network;
-    (link.round_trip() + network.queueing).max(network.delay)
+    (link.round_trip() + network.queueing).max(network.measured)
 }

@@ -1,5 +1,6 @@
 //! Runs the timers of one link: it asks for pings, notices silence, and has the link judged.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::NetworkConditions;
@@ -74,6 +75,7 @@ pub async fn watch(
             None => idle_ping_interval(cluster, link, network, is_peer_behind_nat),
         };
         let is_only_slow = network.is_thin && link.transport == LinkTransport::Tcp
+            || network.is_lan_doubtful
             || network.loss > 0.0
                 && network.shortest() > FAST
                 && cluster.transport.answers_since(&link.incarnation_id).is_some();
@@ -100,7 +102,13 @@ pub async fn watch(
         });
         match (std::mem::replace(&mut answering, state), state) {
             (_, PingVerdict::Never) => return LinkError::Silent,
-            (PingVerdict::Yes, PingVerdict::Late) => cluster.transport.doubt(&link.incarnation_id),
+            (PingVerdict::Yes, PingVerdict::Late) => {
+                cluster.transport.doubt(&link.incarnation_id);
+                // Another member's answer shows whether the whole network has become slow, before this link counts as silent.
+                let is_other = |it: &Arc<Link>| !is_slow(network) && it.id != link.id && !it.is_silent();
+                let other = cluster.context.peers.links().filter(is_other).max_by_key(|it| it.heard());
+                other.inspect(|it| cluster.transport.doubt(&it.incarnation_id));
+            }
             _ => {}
         }
         let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
@@ -118,9 +126,6 @@ pub async fn watch(
             && changes.poll(link, present.1, now) == Some(LinkTransport::Quic)
         {
             peer.send_on_link(&link.incarnation_id, |out| append_small_frame(out, kind::WANT_QUIC, &()));
-        }
-        if link.is_full(now) {
-            cluster.sets.with_replication(now, |it| it.node.handle_full_link(&link.incarnation_id, now));
         }
         let due = link.pings.lock().poll_timeout();
         let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;

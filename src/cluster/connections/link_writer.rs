@@ -1,32 +1,40 @@
 //! Writes a link. A fast one gets its frames as they are. A slow one gets them gathered, in
-//! [streams](crate::cluster::hop) that let urgent frames overtake, and compressed.
+//! [streams](crate::cluster::hop) that let urgent frames overtake, compressed, and when the
+//! [send window](crate::cluster::window) has room.
 
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use futures_util::future::OptionFuture;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{sleep, sleep_until, timeout};
 
 use super::link::RemoteEnd;
-use super::link_source::OutgoingFrameSource;
+use super::link_source::{OutgoingFrameSource, WriteReplyExpectation};
+use crate::cluster::Cluster;
+use crate::cluster::context::ClusterContext;
 use crate::cluster::hop::{
-    CompressionWindow, HopWriteSize, LongFrameCongestionWindow, NON_URGENT_WRITE_BYTES_MAX,
-    RelayedFrameDedupEncoder, SlowHopWriter,
+    BACKGROUND_STREAM_PROTOCOL, CompressionWindow, HopWrite, HopWriteLimits, HopWriteSize,
+    LongFrameCongestionWindow, NON_URGENT_WRITE_BYTES_MAX, RelayedFrameDedupEncoder, SlowHopWriter,
 };
 use crate::cluster::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
 use crate::cluster::link_state::{LinkTransport, is_slow};
 use crate::cluster::membership::Link;
-use crate::cluster::sets::ReplicatedSets;
+use crate::cluster::wan_link::WanLink;
+use crate::cluster::window::{SendClass, SendDemand, SendGrant, SentPiece};
 use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 use crate::machine::clock;
 
 /// On a recently congested network, packet headers and acknowledgements cost more than small frames. So after a write
-/// of fewer bytes than this, the writer collects frames for two round trips, at most for `CONGESTED_WRITE_DELAY_MAX`.
+/// of fewer bytes than this, the writer collects frames.
 const COALESCE_WRITES_BELOW_BYTES: usize = 1000;
+/// The longest time for that within a site.
+const ANSWER_COALESCE_MAX: Duration = Duration::from_millis(25);
+/// A WAN link collects frames for two round trips, at most for this time.
 const CONGESTED_WRITE_DELAY_MAX: Duration = Duration::from_millis(250);
 /// The longest time for collecting frames under a steady flow of small writes. Each write in a row adds a twentieth.
 const STEADY_WRITE_COALESCE_MAX: Duration = Duration::from_millis(400);
@@ -37,6 +45,7 @@ const PACKET_HEADER_AND_PAYLOAD_BYTES: (usize, usize) = (70, 1170);
 
 /// The writing end of a link.
 pub struct LinkWriter {
+    context: Arc<ClusterContext>,
     source: OutgoingFrameSource,
     carrier: TransportHandle,
     compression: Option<CompressionWindow>,
@@ -46,16 +55,20 @@ pub struct LinkWriter {
     /// The encoder of the chunked format, in which urgent frames overtake long ones. It is used while the link is slow.
     streams: Option<Box<SlowHopWriter>>,
     part_size: HopWriteSize,
+    /// When to ask the window again for room, unless the writer is woken before.
+    ask_again: Option<Instant>,
+    /// The limit on the unconfirmed bytes of a long frame on a WAN link.
     flight: LongFrameCongestionWindow,
-    /// Since when the next piece of a long frame waits because too many earlier pieces are unconfirmed.
+    /// Since when the next piece of such a frame waits, and whether it has waited in the last write.
     held_since: Option<Instant>,
+    is_held: bool,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
     is_proven: bool,
 }
 
 impl LinkWriter {
     pub fn new(
-        sets: Arc<ReplicatedSets>,
+        cluster: &Cluster,
         link: Arc<Link>,
         end: RemoteEnd,
         carrier: TransportHandle,
@@ -65,9 +78,12 @@ impl LinkWriter {
             if let RemoteEnd::Site(_) = end { CompressionWindow::Large } else { CompressionWindow::Small };
         LinkWriter {
             packer: RelayedFrameDedupEncoder::new(RoutedHead::direct(link.incarnation_id.clone())),
+            ask_again: None,
             flight: LongFrameCongestionWindow::new(link.started),
             held_since: None,
-            source: OutgoingFrameSource::new(sets, link, end),
+            is_held: false,
+            context: cluster.context.clone(),
+            source: OutgoingFrameSource::new(cluster.sets.clone(), link, end),
             carrier,
             compression: is_compressed.then_some(compression),
             own_bytes: 0,
@@ -90,9 +106,11 @@ impl LinkWriter {
             if let Some(due) = due.filter(|due| *due != probe.deadline()) {
                 probe.as_mut().reset(due);
             }
+            let ask_again = OptionFuture::from(self.ask_again.take().map(|at| sleep_until(at.into())));
             tokio::select! {
+                Some(()) = ask_again => {}
                 () = link.wake.notified() => {}
-                () = &mut probe, if due.is_some() => self.source.handle_probe_due(clock::now()),
+                () = &mut probe, if due.is_some() => self.source.handle_probe_due(&self.context.loss_probes, clock::now()),
             }
             let mut steady = Duration::ZERO;
             while let Some(content) = self.poll_write(&mut frames, clock::now())? {
@@ -120,10 +138,15 @@ impl LinkWriter {
         out.clear();
         let content = match &self.streams {
             None if !is_slow => self.pack_frames(out, now)?,
-            Some(streams) if !is_slow && (self.is_proven || !streams.has_more()) => {
+            Some(streams)
+                if !is_slow
+                    && streams.background.is_empty()
+                    && (self.is_proven
+                        || !streams.has_more() && !streams.waiting_classes().contains(&true)) =>
+            {
                 self.switch_to_whole_frames(out, now)?
             }
-            _ => self.pack_streams(out, now)?,
+            _ => self.pack_streams(out, is_slow, now)?,
         };
         match self.source.is_superseded {
             true => Err(LinkError::Superseded),
@@ -141,46 +164,104 @@ impl LinkWriter {
         {
             self.source.enqueue(&batch.carried, batch.own, now);
             out.clear();
-            return self.pack_streams(out, now);
+            return self.pack_streams(out, false, now);
         }
         self.packer.pack(batch, now);
         Ok(self.packer.take_byte_counts(out))
     }
 
-    fn pack_streams(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<BytesByPurpose, LinkError> {
+    fn pack_streams(
+        &mut self,
+        out: &mut Vec<u8>,
+        is_slow: bool,
+        now: Instant,
+    ) -> Result<BytesByPurpose, LinkError> {
         let link = self.source.link.clone();
-        let streams = match &mut self.streams {
+        let mut streams = match self.streams.take() {
             Some(streams) => streams,
-            none => {
+            None => {
                 self.carrier.keep_short(true);
-                none.insert(Box::new(SlowHopWriter::new(self.compression, link.started)?))
+                Box::new(SlowHopWriter::new(self.compression, link.started)?)
             }
         };
-        // Pace long frames by pongs only on TCP: QUIC's own window adapts to queueing. Do not pace while the link's
-        // queue is full, or both ends could wait for each other's pongs.
-        let is_paced = streams.has_long_frame_pending()
-            && link.transport == LinkTransport::Tcp
-            && !self.source.is_backed_up();
-        streams.holds_long = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
-        if streams.holds_long {
+        streams.background.is_open = is_slow && link.protocol >= BACKGROUND_STREAM_PROTOCOL;
+        link.has_unsent.store(true, Ordering::Relaxed);
+        let write = match self.source.end.clone() {
+            RemoteEnd::Peer(_) => self.pack_for_peer(&mut streams, out, now)?,
+            RemoteEnd::Site(wan_link) => self.pack_for_site(&mut streams, &wan_link, out, now)?,
+        };
+        link.has_long_frame.store(streams.has_long_frame_pending(), Ordering::Relaxed);
+        link.has_unsent.store(streams.waiting_classes().contains(&true), Ordering::Relaxed);
+        self.streams = Some(streams);
+        self.source.count_dropped(write.dropped);
+        Ok(write.content)
+    }
+
+    /// Packs the answers for a peer, and the bytes for which the window has room.
+    fn pack_for_peer(
+        &mut self,
+        streams: &mut SlowHopWriter,
+        out: &mut Vec<u8>,
+        now: Instant,
+    ) -> Result<HopWrite, LinkError> {
+        let link = self.source.link.clone();
+        streams.encode(self.part_size, &link.passing, &mut self.source, now);
+        let grant = self.request_room(streams.waiting_classes(), now);
+        if let Some(grant) = grant {
+            (self.part_size, self.is_proven) = (HopWriteSize::of(grant), grant.is_proven_fast);
+        } else if !streams.has_answer() && !self.source.has_ping() {
+            return Ok(HopWrite::default());
+        }
+        let mut write = streams.poll_write(grant.map(|it| streams.limits_of(it)).unwrap_or_default())?;
+        append_chunks(out, &write.bytes)?;
+        let (chunks, needs_ping) =
+            (out.len(), write.takes_room && link.window.needs_ping(out.len(), write.has_question));
+        let content =
+            if write.has_question { WriteReplyExpectation::Questions } else { WriteReplyExpectation::Probes };
+        let has_ping = self.source.append_pings(out, content, needs_ping, now);
+        write.content.add(TrafficPurpose::Membership, out.len() - chunks);
+        if write.takes_room || has_ping {
+            let class = grant.map_or(SendClass::Control, |it| it.class);
+            link.window.handle_written(link.id, SentPiece { class, bytes: out.len(), has_ping }, now);
+        }
+        tracing::trace!(to = %link.incarnation_id.name, bytes = out.len(), ?grant, has_ping, window = link.window.size(), "piece");
+        Ok(write)
+    }
+
+    /// Packs the next write of a WAN link. Only long frames on TCP are paced: short ones have the flow control of
+    /// their streams, QUIC's own window follows the queue, and each ping may cost money.
+    fn pack_for_site(
+        &mut self,
+        streams: &mut SlowHopWriter,
+        wan_link: &WanLink,
+        out: &mut Vec<u8>,
+        now: Instant,
+    ) -> Result<HopWrite, LinkError> {
+        let link = &wan_link.link;
+        let is_paced = streams.has_long_frame_pending() && link.transport == LinkTransport::Tcp;
+        self.is_held = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
+        if self.is_held {
             self.held_since.get_or_insert(now);
         } else if is_paced {
-            self.source.ping();
+            wan_link.ping();
         }
-        let part = streams.poll_next_write(self.part_size, &link.passing, &mut self.source, now)?;
-        if is_paced && !streams.holds_long {
-            self.flight.handle_written(part.bytes.len(), now);
+        streams.encode(self.part_size, &link.passing, &mut self.source, now);
+        let mut write = streams.poll_write(streams.limits_of_encoded_size(self.is_held))?;
+        if is_paced && !self.is_held {
+            self.flight.handle_written(write.bytes.len(), now);
         }
-        link.has_long_frame.store(streams.has_long_frame_pending(), Ordering::Relaxed);
-        self.source.count_dropped(part.dropped);
-        match &self.source.end {
-            RemoteEnd::Site(wan_link) => {
-                wan_link.counters.plain.fetch_add(part.plain as u64, Ordering::Relaxed);
-                *out = part.bytes;
-            }
-            RemoteEnd::Peer(_) => append_chunks(out, &part.bytes)?,
-        }
-        Ok(part.content)
+        wan_link.counters.plain.fetch_add(write.plain as u64, Ordering::Relaxed);
+        *out = std::mem::take(&mut write.bytes);
+        Ok(write)
+    }
+
+    fn request_room(&mut self, classes: [bool; SendClass::ALL.len()], now: Instant) -> Option<SendGrant> {
+        let link = &self.source.link;
+        // The link's own shortest round trip may be that of a former network.
+        let shortest = link.pings.lock().network.shortest();
+        let grant = link.window.request(link.id, &link.wake, SendDemand { classes, shortest }, now);
+        self.ask_again = grant.err().flatten();
+        grant.ok()
     }
 
     /// Switches from the chunked format back to whole frames. All waiting frames go first, so that none is overtaken.
@@ -189,19 +270,26 @@ impl LinkWriter {
         out: &mut Vec<u8>,
         now: Instant,
     ) -> Result<BytesByPurpose, LinkError> {
-        let Some(streams) = &mut self.streams else { return Ok(BytesByPurpose::default()) };
-        let mut part =
-            streams.poll_next_write(HopWriteSize::WHOLE, &self.source.link.passing, &mut (), now)?;
-        self.source.count_dropped(part.dropped);
-        append_chunks(out, &part.bytes)?;
-        if !streams.has_more() {
-            self.streams = None;
-            self.source.link.has_long_frame.store(false, Ordering::Relaxed);
-            self.carrier.keep_short(false);
-            frame::append(out, kind::CHUNKS, false, |_| ())?;
-            part.content.add(TrafficPurpose::Membership, frame::HEAD_LEN);
-        }
-        Ok(part.content)
+        let (Some(mut streams), link) = (self.streams.take(), &self.source.link) else {
+            return Ok(BytesByPurpose::default());
+        };
+        streams.background.is_open = false;
+        streams.encode(HopWriteSize::WHOLE, &link.passing, &mut (), now);
+        let mut write = streams.poll_write(HopWriteLimits {
+            control: true,
+            others: usize::MAX,
+            forwards: usize::MAX,
+            background: 0,
+        })?;
+        self.source.count_dropped(write.dropped);
+        append_chunks(out, &write.bytes)?;
+        frame::append(out, kind::CHUNKS, false, |_| ())?;
+        write.content.add(TrafficPurpose::Membership, frame::HEAD_LEN);
+        link.has_long_frame.store(false, Ordering::Relaxed);
+        link.has_unsent.store(false, Ordering::Relaxed);
+        link.window.handle_link_gone(link.id, now);
+        self.carrier.keep_short(false);
+        Ok(write.content)
     }
 
     /// Writes bytes, no faster than the rate limit of a WAN link allows.
@@ -211,8 +299,8 @@ impl LinkWriter {
         bytes: &[u8],
         content: BytesByPurpose,
     ) -> Result<(), LinkError> {
-        let (link, began) = (&self.source.link, self.streams.is_some().then(clock::now));
         let wan_link = if let RemoteEnd::Site(wan_link) = &self.source.end { Some(wan_link) } else { None };
+        let (link, began) = (&self.source.link, wan_link.map(|_| clock::now()));
         let rate = wan_link.and_then(|wan_link| wan_link.rate);
         for piece in bytes.chunks(
             rate.map_or(usize::MAX, |rate| (rate as usize / 10).max(PACKET_HEADER_AND_PAYLOAD_BYTES.1)),
@@ -229,38 +317,45 @@ impl LinkWriter {
                 sleep_until(next.into()).await;
             }
         }
-        if let Some((streams, began)) = self.streams.as_ref().filter(|it| !it.holds_long).zip(began) {
+        if let Some((streams, began)) = self.streams.as_ref().filter(|_| !self.is_held).zip(began) {
             let began = self.held_since.take().unwrap_or(began);
-            self.is_proven |= self.part_size.handle_written(streams.has_more(), clock::since(began));
+            self.part_size.handle_written(streams.has_more(), clock::since(began));
         }
         Ok(())
     }
 
-    /// Returns how long to collect frames after a write of `written` bytes. `steady` grows with each small write in a
-    /// row.
+    /// Returns how long to collect frames after a write of `written` bytes. On a WAN link, `steady` grows with each small write
+    /// in a row.
     fn coalescing_delay_after(&self, written: usize, steady: &mut Duration) -> Option<Duration> {
         self.streams.as_ref().filter(|streams| !streams.has_more())?;
-        let (network, least) = match &self.source.end {
-            RemoteEnd::Peer(_) => (self.source.link.pings.lock().network, None),
-            RemoteEnd::Site(wan_link) => (wan_link.conditions(), Some(wan_link.gather())),
+        let (link, is_small) = (&self.source.link, written < COALESCE_WRITES_BELOW_BYTES);
+        let RemoteEnd::Site(wan_link) = &self.source.end else {
+            // A pong and the acknowledgements of one frame then share a packet. A longer wait would look like a queue.
+            let network = link.pings.lock().network;
+            let may_wait = network.is_thin && is_small && !link.has_unsent.load(Ordering::Relaxed);
+            return may_wait.then(|| (network.shortest() / 2).min(ANSWER_COALESCE_MAX));
         };
-        if written >= COALESCE_WRITES_BELOW_BYTES {
-            return least;
+        let (network, least) = (wan_link.conditions(), wan_link.gather());
+        if !is_small {
+            return Some(least);
         }
-        // No send window slows down messages for another site. So on a congested WAN link, the time for collecting
+        // No send window slows down short messages for another site. So on a congested WAN link, the time for collecting
         // frames starts at its maximum and shrinks gradually.
-        let before = if least.is_some() && network.is_network_congested() {
-            STEADY_WRITE_COALESCE_MAX
-        } else {
-            *steady
-        };
+        let before = if network.is_network_congested() { STEADY_WRITE_COALESCE_MAX } else { *steady };
         let time = before.min(10 * network.shortest());
         if !network.is_thin {
             *steady -= *steady / 256;
-            return least.map(|least| least.max(time));
+            return Some(least.max(time));
         }
         *steady = (before + STEADY_WRITE_COALESCE_MAX / 20).min(STEADY_WRITE_COALESCE_MAX);
         Some((2 * network.shortest()).min(CONGESTED_WRITE_DELAY_MAX).max(time))
+    }
+}
+
+impl Drop for LinkWriter {
+    fn drop(&mut self) {
+        let link = &self.source.link;
+        link.window.handle_link_gone(link.id, clock::now());
     }
 }
 

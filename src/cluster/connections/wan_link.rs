@@ -109,6 +109,7 @@ fn best_transport(wan_link: &WanLink, packets: (u64, u64), now: Instant) -> Link
         proof: LinkLivenessProof { answered: link.started, asked: link.started },
         silent_since: None,
         network,
+        lan_confirmed: Some(now),
         packets: &|| Some(packets),
         is_heard: true,
         is_busy,

@@ -21,11 +21,13 @@ use crate::backlog::BlockStore;
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
+use crate::cluster::link::LossProbeBudget;
 use crate::cluster::membership::{Link, MemberTable, Peer, Peers};
 use crate::cluster::observe::{ClusterCounters, ClusterEventLog, LongWork};
 use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::time::ClusterClock;
 use crate::cluster::wakeups::{AsyncCondvar, ChangeSignal};
+use crate::cluster::window::SharedSendWindow;
 use crate::cluster::wire::node_name_hash;
 use crate::custody::{NodePhase, ProcessSuspension};
 use crate::machine::clock;
@@ -50,6 +52,9 @@ pub struct ClusterContext {
     pub(super) host: Arc<dyn Host>,
     pub(super) members: MemberTable,
     pub(super) peers: Peers,
+    /// The limit on unanswered bytes to the slow peers of this site.
+    pub window: Arc<SharedSendWindow>,
+    pub(super) loss_probes: LossProbeBudget,
     /// Changes of the topology: a member's state or announced keys, a link or a WAN link, a path, whether a link
     /// answers, this node's addresses, and its readiness.
     pub changes: ChangeSignal,
@@ -106,6 +111,8 @@ impl ClusterContext {
             queueing_ms: AtomicU64::new(0),
             answers: Arc::default(),
             members: MemberTable::default(),
+            loss_probes: LossProbeBudget::default(),
+            window: Arc::new(SharedSendWindow::new(clock::now())),
             peers: Peers::new(&config, host.activity_signal()),
             activity: host.activity_signal(),
             custody_news: AsyncCondvar::default(),
@@ -175,6 +182,11 @@ impl ClusterContext {
     /// Returns the links and the WAN links that are up.
     pub(super) fn connections(&self) -> impl Iterator<Item = Arc<Link>> {
         self.peers.links().chain(self.sites.wan_links().into_iter().map(|wan_link| wan_link.link.clone()))
+    }
+
+    /// Brings [`ClusterCounters::wire_bytes`] up to date with the open connections.
+    pub fn count_wire_bytes(&self) {
+        self.connections().for_each(|link| link.wire.update());
     }
 
     /// Returns whether any link or WAN link is up.

@@ -1,5 +1,5 @@
-//! Multiplexes the three byte streams of a hop (urgent records, other records, forwarded publishes) into one. Each
-//! chunk is prefixed with its length and stream number, and all chunks may be compressed together.
+//! Multiplexes the byte streams of a hop (urgent records, other records, forwarded publishes, background) into one.
+//! Each chunk is prefixed with its length and stream number, and all chunks may be compressed together.
 
 use std::io::{self, Write};
 
@@ -23,10 +23,10 @@ pub enum CompressionWindow {
     Large = 21,
 }
 
-/// Multiplexes three byte streams into one, and optionally compresses it.
+/// Multiplexes four byte streams into one, and optionally compresses it.
 pub struct LinkStreamMultiplexer(Option<Encoder<'static, Vec<u8>>>);
 
-/// Decompresses the bytes of a link, and splits them into their three streams.
+/// Decompresses the bytes of a link, and splits them into their four streams.
 pub struct LinkStreamDemultiplexer {
     decoder: Option<Decoder<'static>>,
     /// The bytes of a chunk that is not complete.
@@ -34,7 +34,7 @@ pub struct LinkStreamDemultiplexer {
     /// Whether the last read has reached its output limit, so that the decompressor may hold more.
     was_full: bool,
     /// The bytes of each stream that were not taken yet.
-    pub streams: [Vec<u8>; 3],
+    pub streams: [Vec<u8>; 4],
 }
 
 impl LinkStreamMultiplexer {
@@ -50,7 +50,7 @@ impl LinkStreamMultiplexer {
     }
 
     /// Multiplexes and compresses `streams`. The result is flushed, so the receiver can decode all of it at once.
-    pub fn write(&mut self, streams: [&[u8]; 3]) -> io::Result<Vec<u8>> {
+    pub fn write(&mut self, streams: [&[u8]; 4]) -> io::Result<Vec<u8>> {
         let mut plain = Vec::with_capacity(streams.iter().map(|it| it.len() + 4).sum());
         for (stream, bytes) in streams.into_iter().enumerate() {
             for chunk in bytes.chunks(MUX_CHUNK_BYTES_MAX) {

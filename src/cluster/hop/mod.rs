@@ -10,12 +10,14 @@
 //! | `queue` | lets acknowledgements overtake, and gives origins equal shares |
 //! | `records` | carries a message once for all nodes that get it |
 //! | `streams`, `chunks` | let urgent records overtake a long message on a slow hop, and compress all |
-//! | `flight` | keeps a long message from filling the queue of the network |
+//! | `background` | lets all other frames overtake a long transfer of retained messages |
+//! | `flight` | keeps a long message from filling the queue of a WAN link |
 //! | `packer` | turns the frames of a fast link into records, while the link carries any for further nodes |
 
 // This module reads input from peers, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
+mod background;
 mod chunks;
 mod flight;
 mod packer;
@@ -25,12 +27,16 @@ mod streams;
 #[cfg(test)]
 mod tests;
 
+pub use background::BACKGROUND_STREAM_PROTOCOL;
 pub use chunks::CompressionWindow;
 pub use flight::LongFrameCongestionWindow;
 pub use packer::{LinkWriteBatch, RelayedFrameDedupEncoder};
 pub use queue::HopQueue;
 pub use records::{HopDecoderOutput, HopRecordDecoder, WanControl};
-pub use streams::{HopFrameSource, HopWriteSize, NON_URGENT_WRITE_BYTES_MAX, SlowHopReader, SlowHopWriter};
+pub use streams::{
+    HopFrameRole, HopFrameSource, HopWrite, HopWriteLimits, HopWriteSize, NON_URGENT_WRITE_BYTES_MAX,
+    SlowHopReader, SlowHopWriter,
+};
 
 /// Fuzzes the decoders with `data` as the bytes received from a peer.
 #[cfg(any(test, fuzzing))]

@@ -1,5 +1,5 @@
-//! The three streams of a slow hop: urgent records, forwarded publishes, and all others. Each write has all urgent
-//! records and a limited piece of the other two streams, so nothing waits behind a long message.
+//! The streams of a slow hop: urgent records, forwarded publishes, background, and all others. Each write has all urgent
+//! records and a limited piece of the other streams, so nothing waits behind a long message.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -7,10 +7,12 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::Message;
 
+use super::background::BackgroundStream;
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::queue::{HopQueue, QueuedFrame};
 use super::records::{HopDecoderOutput, HopRecordDecoder, HopRecordEncoder, WanControl};
 use crate::cluster::link::MalformedWanFrame;
+use crate::cluster::window::{SendClass, SendGrant};
 use crate::cluster::wire::BytesByPurpose;
 
 /// The lowest and highest limit on the bytes that one write takes from a non-urgent stream. Small writes matter because
@@ -30,25 +32,59 @@ pub trait HopFrameSource {
     /// Returns the next urgent or non-urgent message of the replicated sets, on a hop that does not carry these in
     /// frames.
     fn poll_replicated_set_message(&mut self, is_urgent: bool, now: Instant) -> Option<Message>;
+
+    /// Returns the role of an urgent frame.
+    fn role_of(&self, _frame: &[u8]) -> HopFrameRole {
+        HopFrameRole::Question
+    }
+}
+
+/// The part that an urgent frame has in the exchange with the peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HopFrameRole {
+    /// The peer waits for the frame, so it needs no room in the window.
+    Answer,
+    /// An answer that must not overtake earlier questions.
+    OrderedAnswer,
+    /// A frame that the peer neither waits for nor answers.
+    News,
+    Question,
+    /// A question that all other frames may overtake. It is enough to send one of two equal ones.
+    Transfer,
 }
 
 /// Builds the writes for a slow hop. It splits long frames, so that urgent frames can overtake them.
+///
+/// Call [`encode`](SlowHopWriter::encode), and then [`poll_write`](SlowHopWriter::poll_write).
 pub struct SlowHopWriter {
     chunks: LinkStreamMultiplexer,
     urgent: HopRecordEncoder,
     others: HopRecordEncoder,
     forwards: HopRecordEncoder,
-    /// The most bytes of a stream in the present write.
+    pub background: BackgroundStream,
+    /// The bytes of each non-urgent stream that are encoded ahead.
     part: usize,
-    /// Whether the last write was cut short by a limit, so that more bytes may be waiting.
+    /// Whether a limit has cut the last write short, so that more bytes may be waiting.
     was_full: bool,
-    /// Whether to pause long frames, because too many of their bytes are in flight.
-    pub holds_long: bool,
+    /// The urgent frames that wait for room, each with whether it is a question.
+    control: Vec<(QueuedFrame, bool)>,
+    /// The counters of the next write.
+    next: HopWrite,
     /// The bytes of publishes that go before the next non-urgent message of the replicated sets, so that both share the
     /// hop.
     frames_owed: usize,
     /// The time to which the times in pings are relative.
     started: Instant,
+}
+
+/// The most bytes that one write takes from each stream. It takes all answers.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct HopWriteLimits {
+    /// Whether it takes the other urgent frames. Publishes must not overtake them.
+    pub control: bool,
+    pub others: usize,
+    pub forwards: usize,
+    pub background: usize,
 }
 
 /// The most bytes that one write takes from each non-urgent stream. The size adapts to the speed of the hop.
@@ -61,6 +97,10 @@ pub struct HopWrite {
     /// The bytes to write. There are none if nothing waits.
     pub bytes: Vec<u8>,
     pub content: BytesByPurpose,
+    /// Whether the peer will answer any of the bytes.
+    pub has_question: bool,
+    /// Whether the bytes are more than answers.
+    pub takes_room: bool,
     /// The uncompressed bytes of the frames and control messages that were encoded for this write.
     pub plain: usize,
     /// The number of QoS 0 messages that were dropped because they had waited too long.
@@ -70,7 +110,7 @@ pub struct HopWrite {
 /// Decodes the bytes of a `SlowHopWriter` into frames and control messages.
 pub struct SlowHopReader {
     chunks: LinkStreamDemultiplexer,
-    decoders: [HopRecordDecoder; 3],
+    decoders: [HopRecordDecoder; 4],
 }
 
 /// A source that supplies no frames and no messages.
@@ -89,15 +129,18 @@ impl HopWriteSize {
     /// A size larger than the queue of a hop, so that one write takes everything.
     pub const WHOLE: HopWriteSize = HopWriteSize(256 << 20);
 
-    /// Adapts the size to how long a write `took`; `was_full` says whether that write reached the size. Returns whether
-    /// the hop is so fast that writes need no limit.
-    pub fn handle_written(&mut self, was_full: bool, took: Duration) -> bool {
+    /// Adapts the size to how long a write `took`; `was_full` says whether that write reached the size.
+    pub fn handle_written(&mut self, was_full: bool, took: Duration) {
         if took > HOP_WRITE_TARGET_DURATION {
             self.0 = (self.0 / 2).max(NON_URGENT_WRITE_BYTES_MIN);
         } else if was_full {
             self.0 = (self.0 + NON_URGENT_WRITE_BYTES_MIN).min(NON_URGENT_WRITE_BYTES_MAX);
         }
-        was_full && self.0 == NON_URGENT_WRITE_BYTES_MAX && took < HOP_WRITE_TARGET_DURATION / 16
+    }
+
+    /// Returns the size that a grant allows.
+    pub fn of(grant: SendGrant) -> HopWriteSize {
+        HopWriteSize(grant.bytes)
     }
 }
 
@@ -110,55 +153,111 @@ impl SlowHopWriter {
             urgent,
             others,
             forwards,
+            background: BackgroundStream::default(),
             part: NON_URGENT_WRITE_BYTES_MIN,
             was_full: false,
-            holds_long: false,
+            control: Vec::new(),
+            next: HopWrite::default(),
             frames_owed: 0,
             started,
         })
     }
 
-    /// Returns the next write: all urgent records, and at most `size` bytes each of publishes and of other records.
-    pub fn poll_next_write(
+    /// Encodes all urgent frames, and about `size` bytes each of publishes and of other frames.
+    pub fn encode(
         &mut self,
         size: HopWriteSize,
         queue: &Mutex<HopQueue>,
         source: &mut dyn HopFrameSource,
         now: Instant,
-    ) -> io::Result<HopWrite> {
+    ) {
         self.part = size.0;
-        let mut part = HopWrite::default();
         source.refill(now);
-        self.encode_forwards(queue, source, &mut part, now);
+        self.encode_forwards(queue, source, now);
         while self.others.out.len() < self.part
             && let Some(queued) = { queue.lock().pop_non_urgent_non_publish() }
         {
-            part.plain += append_queued_frame(&mut self.others, &queued);
+            self.next.plain += append_queued_frame(&mut self.others, &queued);
         }
         // Urgent records are encoded last but written first, so that route changes arrive before the publishes that
         // followed them.
         source.refill(now);
-        self.encode_urgent(queue, source, &mut part, now);
-        let most = [&self.others, &self.forwards]
-            .map(|it| if self.holds_long && self.is_writing_long_frame(it) { 0 } else { self.part });
-        let streams =
-            [(&mut self.urgent, usize::MAX), (&mut self.others, most[0]), (&mut self.forwards, most[1])];
-        let [urgent, others, forwards] = streams.map(|(HopRecordEncoder { out, uncounted, .. }, most)| {
-            let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
-            uncounted.move_to(&mut part.content, bytes.len());
-            if out.is_empty() {
-                out.shrink_to(2 * NON_URGENT_WRITE_BYTES_MAX);
-            }
-            bytes
-        });
-        self.was_full = others.len().max(forwards.len()) == self.part || most.contains(&0);
-        if urgent.len() + others.len() + forwards.len() > 0 {
-            part.bytes = self.chunks.write([&urgent, &others, &forwards])?;
-        }
-        Ok(part)
+        self.encode_urgent(queue, source, now);
     }
 
-    /// Returns whether the last write may have left records behind.
+    /// Returns whether encoded bytes need room in the window, for each of [`SendClass::ALL`].
+    pub fn waiting_classes(&self) -> [bool; SendClass::ALL.len()] {
+        SendClass::ALL.map(|class| match class {
+            SendClass::Control => !self.control.is_empty(),
+            SendClass::Messages => !self.forwards.out.is_empty(),
+            SendClass::Replicas => !self.others.out.is_empty(),
+            SendClass::Background => !self.background.is_empty(),
+        })
+    }
+
+    /// Returns whether encoded bytes need no room in the window.
+    pub fn has_answer(&self) -> bool {
+        !self.urgent.out.is_empty() || self.background.announcing > 0
+    }
+
+    /// Returns the limits of a write under a grant. Another class than the granted one adds its bytes if they fit as a whole.
+    pub fn limits_of(&self, SendGrant { class, bytes, .. }: SendGrant) -> HopWriteLimits {
+        let limit = |of, stream: &HopRecordEncoder| {
+            let is_taken = of == class || class != SendClass::Background && stream.out.len() <= bytes;
+            if is_taken { bytes } else { 0 }
+        };
+        HopWriteLimits {
+            control: true,
+            others: limit(SendClass::Replicas, &self.others),
+            forwards: limit(SendClass::Messages, &self.forwards),
+            background: if class == SendClass::Background { bytes } else { 0 },
+        }
+    }
+
+    /// Returns the limits of a write of the encoded size, in which a long frame may have to pause.
+    pub fn limits_of_encoded_size(&self, holds_long: bool) -> HopWriteLimits {
+        let [others, forwards] = [&self.others, &self.forwards]
+            .map(|it| if holds_long && self.is_writing_long_frame(it) { 0 } else { self.part });
+        HopWriteLimits { control: true, others, forwards, background: 0 }
+    }
+
+    /// Returns the next write.
+    pub fn poll_write(&mut self, limits: HopWriteLimits) -> io::Result<HopWrite> {
+        let mut write = std::mem::take(&mut self.next);
+        for (queued, is_question) in
+            if limits.control { std::mem::take(&mut self.control) } else { Vec::new() }
+        {
+            write.plain += append_queued_frame(&mut self.urgent, &queued);
+            (write.takes_room, write.has_question) = (true, write.has_question || is_question);
+        }
+        self.was_full = [(&self.others, limits.others), (&self.forwards, limits.forwards)]
+            .iter()
+            .any(|(stream, most)| stream.out.len() >= self.part.min(most.saturating_add(1)));
+        let streams = [
+            (&mut self.urgent, usize::MAX),
+            (&mut self.others, limits.others),
+            (&mut self.forwards, limits.forwards),
+            (&mut self.background.encoder, limits.background.max(self.background.announcing)),
+        ];
+        let [urgent, others, forwards, background] =
+            streams.map(|(HopRecordEncoder { out, uncounted, .. }, most)| {
+                let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
+                uncounted.move_to(&mut write.content, bytes.len());
+                if out.is_empty() {
+                    out.shrink_to(2 * NON_URGENT_WRITE_BYTES_MAX);
+                }
+                bytes
+            });
+        self.background.handle_written();
+        write.has_question |= others.len() + forwards.len() + limits.background > 0;
+        write.takes_room |= write.has_question;
+        if urgent.len() + others.len() + forwards.len() + background.len() > 0 {
+            write.bytes = self.chunks.write([&urgent, &others, &forwards, &background])?;
+        }
+        Ok(write)
+    }
+
+    /// Returns whether the last write may have left records behind, other than background.
     pub fn has_more(&self) -> bool {
         self.was_full
     }
@@ -172,53 +271,36 @@ impl SlowHopWriter {
         stream.out.len() > LONG_FRAME_THRESHOLD_BYTES.max(2 * self.part)
     }
 
-    fn encode_forwards(
-        &mut self,
-        queue: &Mutex<HopQueue>,
-        source: &mut dyn HopFrameSource,
-        part: &mut HopWrite,
-        now: Instant,
-    ) {
+    fn encode_forwards(&mut self, queue: &Mutex<HopQueue>, source: &mut dyn HopFrameSource, now: Instant) {
         while self.forwards.out.len() < self.part {
-            if self.frames_owed == 0 && self.encode_next_set_message(source, part, now) {
+            if self.frames_owed == 0 && self.encode_next_set_message(source, now) {
                 continue;
             }
-            let next = queue.lock().pop(&mut part.dropped, now);
+            let next = queue.lock().pop(&mut self.next.dropped, now);
             match next {
                 Some(queued) => {
                     self.frames_owed = self.frames_owed.saturating_sub(queued.frame.len());
-                    part.plain += append_queued_frame(&mut self.forwards, &queued);
+                    self.next.plain += append_queued_frame(&mut self.forwards, &queued);
                 }
-                None if source.refill(now) || self.encode_next_set_message(source, part, now) => {}
+                None if source.refill(now) || self.encode_next_set_message(source, now) => {}
                 None => break,
             }
         }
     }
 
     /// Encodes the next non-urgent message of the replicated sets. Returns whether there was one.
-    fn encode_next_set_message(
-        &mut self,
-        source: &mut dyn HopFrameSource,
-        part: &mut HopWrite,
-        now: Instant,
-    ) -> bool {
+    fn encode_next_set_message(&mut self, source: &mut dyn HopFrameSource, now: Instant) -> bool {
         let bytes = source
             .poll_replicated_set_message(false, now)
             .map(|it| self.forwards.encode_control(WanControl::Gossip(it)));
-        part.plain += bytes.unwrap_or_default();
+        self.next.plain += bytes.unwrap_or_default();
         self.frames_owed = bytes.unwrap_or(self.part);
         bytes.is_some()
     }
 
-    fn encode_urgent(
-        &mut self,
-        queue: &Mutex<HopQueue>,
-        source: &mut dyn HopFrameSource,
-        part: &mut HopWrite,
-        now: Instant,
-    ) {
+    fn encode_urgent(&mut self, queue: &Mutex<HopQueue>, source: &mut dyn HopFrameSource, now: Instant) {
         while let Some(message) = source.poll_replicated_set_message(true, now) {
-            part.plain += self.urgent.encode_control(WanControl::Gossip(message));
+            self.next.plain += self.urgent.encode_control(WanControl::Gossip(message));
         }
         let micros = now.saturating_duration_since(self.started).as_micros() as u64;
         let (controls, frames) = queue.lock().take_urgent();
@@ -228,10 +310,19 @@ impl SlowHopWriter {
             if let WanControl::Ping(sent, _) | WanControl::Pong(sent) = &mut control {
                 *sent = sent.wrapping_add(micros);
             }
-            part.plain += self.urgent.encode_control(control);
+            self.next.plain += self.urgent.encode_control(control);
         }
-        part.plain +=
-            frames.iter().map(|queued| append_queued_frame(&mut self.urgent, queued)).sum::<usize>();
+        for queued in frames {
+            match source.role_of(&queued.frame) {
+                HopFrameRole::Transfer if self.background.offer(&queued) => {}
+                HopFrameRole::Transfer | HopFrameRole::Question => self.control.push((queued, true)),
+                HopFrameRole::News => self.control.push((queued, false)),
+                HopFrameRole::OrderedAnswer if !self.control.is_empty() => self.control.push((queued, false)),
+                HopFrameRole::OrderedAnswer | HopFrameRole::Answer => {
+                    self.next.plain += append_queued_frame(&mut self.urgent, &queued)
+                }
+            }
+        }
     }
 }
 
@@ -247,6 +338,12 @@ impl SlowHopReader {
             chunks: LinkStreamDemultiplexer::new(is_compressed)?,
             decoders: Default::default(),
         })
+    }
+
+    /// Returns whether only the beginning of a background frame has arrived.
+    pub fn awaits_background(&self) -> bool {
+        let [.., background] = &self.chunks.streams;
+        !background.is_empty()
     }
 
     /// Reads a bounded part of `input`, and gives the complete records to `handle`. Returns whether another call may

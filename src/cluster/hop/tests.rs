@@ -6,7 +6,10 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::records::HopRecordEncoder;
-use super::{HopDecoderOutput, HopQueue, HopRecordDecoder, HopWriteSize, SlowHopReader, SlowHopWriter};
+use super::{
+    HopDecoderOutput, HopFrameRole, HopFrameSource, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize,
+    SlowHopReader, SlowHopWriter,
+};
 use crate::cluster::link::MalformedWanFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
@@ -38,7 +41,7 @@ proptest! {
         let frames: Vec<_> = frames.iter().map(|it| (way(9, it.0), frame_of(kind(it.1), it.2, it.3, &it.4))).collect();
         let mut encoder = HopRecordEncoder::default();
         frames.iter().for_each(|(way, frame)| encoder.encode_frame(way, frame));
-        let sent = LinkStreamMultiplexer::new(is_compressed.then_some(CompressionWindow::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b""]).unwrap();
+        let sent = LinkStreamMultiplexer::new(is_compressed.then_some(CompressionWindow::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b"", b""]).unwrap();
         let mut reader = LinkStreamDemultiplexer::new(is_compressed).unwrap();
         sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
         let mut read = Vec::new();
@@ -92,9 +95,8 @@ fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_orde
     let mut read = Vec::new();
     for frames in [&forwards[..], &urgent].into_iter().chain([&[][..]; 60]) {
         queue.lock().push(&way(1, 1), frames, now);
-        let part = writer
-            .poll_next_write(HopWriteSize::FIRST, &queue, &mut (), now + Duration::from_secs(60))
-            .unwrap();
+        writer.encode(HopWriteSize::FIRST, &queue, &mut (), now + Duration::from_secs(60));
+        let part = writer.poll_write(writer.limits_of_encoded_size(false)).unwrap();
         let note = |decoded: HopDecoderOutput<'_>| {
             let HopDecoderOutput::Frames(_, frames) = decoded else { return Err(MalformedWanFrame) };
             read.extend_from_slice(frames);
@@ -104,4 +106,52 @@ fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_orde
     }
     assert!(read == [urgent, forwards].concat());
     assert_eq!(queue.lock().direct_bytes(), 0);
+}
+
+struct GossipInBackground;
+
+impl HopFrameSource for GossipInBackground {
+    fn refill(&mut self, _: Instant) -> bool {
+        false
+    }
+
+    fn poll_replicated_set_message(&mut self, _: bool, _: Instant) -> Option<rumormq_gossip::Message> {
+        None
+    }
+
+    fn role_of(&self, frame: &[u8]) -> HopFrameRole {
+        let is_gossip = frame::LinkFrame::parse(frame).unwrap().unwrap().0.kind == kind::GOSSIP;
+        if is_gossip { HopFrameRole::Transfer } else { HopFrameRole::Question }
+    }
+}
+
+#[test]
+fn background_waits_for_grants_keeps_its_order_and_is_sent_once() {
+    let (queue, now) = (parking_lot::Mutex::<HopQueue>::default(), Instant::now());
+    let (mut writer, mut reader) =
+        (SlowHopWriter::new(None, now).unwrap(), SlowHopReader::new(false).unwrap());
+    let mut pass = |frames: &[u8], is_open, granted| {
+        queue.lock().push(&way(1, 1), frames, now);
+        writer.background.is_open = is_open;
+        writer.encode(HopWriteSize::FIRST, &queue, &mut GossipInBackground, now);
+        let limits = HopWriteLimits { background: granted, ..writer.limits_of_encoded_size(false) };
+        let part = writer.poll_write(limits).unwrap();
+        let mut read = Vec::new();
+        let note = |decoded: HopDecoderOutput<'_>| {
+            let HopDecoderOutput::Frames(_, frames) = decoded else { return Err(MalformedWanFrame) };
+            read.extend_from_slice(frames);
+            Ok(())
+        };
+        reader.read(&mut &part.bytes[..], note).unwrap();
+        (read, reader.awaits_background())
+    };
+    let [long, short] = [5000, 5].map(|bytes| frame_of(kind::GOSSIP, 1, 1, &vec![7; bytes]));
+    let forward = frame_of(kind::FORWARD, 1, 1, &[]);
+    assert_eq!(pass(&long, false, 0), (long.clone(), false));
+    assert_eq!(pass(&short, true, 0), (short.clone(), false));
+    for _ in 0..2 {
+        assert_eq!(pass(&long, true, 0), (vec![], true));
+        assert_eq!(pass(&[&short[..], &long, &forward].concat(), true, 3000), (forward.clone(), true));
+        assert_eq!(pass(&[], true, 3000), ([&long[..], &short].concat(), false));
+    }
 }

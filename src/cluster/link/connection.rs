@@ -1,5 +1,7 @@
 //! A connection to another node, over either transport.
 
+use std::time::Duration;
+
 use tokio::io::{Join, join};
 
 use super::tls::{ReadHalf, WriteHalf};
@@ -24,6 +26,17 @@ pub enum TransportHandle {
     Tcp(SocketControl),
     /// QUIC.
     Quic(QuicConnection),
+}
+
+/// Reads the smoothed round trip of a QUIC connection. TCP has none.
+#[derive(Debug)]
+pub struct TransportRoundTrip(Option<quinn::Connection>);
+
+impl TransportRoundTrip {
+    /// Returns the round trip, if the transport measures it.
+    pub fn read(&self) -> Option<Duration> {
+        self.0.as_ref().map(quinn::Connection::rtt)
+    }
 }
 
 impl From<SocketStream> for UnauthenticatedConnection {
@@ -58,6 +71,14 @@ impl TransportHandle {
             TransportHandle::Tcp(socket) => socket.packets(),
             TransportHandle::Quic(connection) => connection.packets(),
         }
+    }
+
+    /// Returns the transport's own measurement of the round trip.
+    pub fn round_trip(&self) -> TransportRoundTrip {
+        TransportRoundTrip(match self {
+            TransportHandle::Tcp(_) => None,
+            TransportHandle::Quic(quic) => Some(quic.connection.clone()),
+        })
     }
 
     /// Returns a function that counts the peer's QUIC acknowledgements, as a sign of life. With TCP the count is 0,

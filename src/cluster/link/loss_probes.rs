@@ -5,6 +5,7 @@
 //! the last packet of a burst is lost. Therefore a ping follows a few milliseconds after a burst if the peer has sent
 //! nothing since, and reveals the loss. If nothing was lost, the peer has usually answered before that.
 
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 /// Least time to wait for an answer before a ping. If it were shorter than two round trips, pings would be sent for
@@ -20,6 +21,29 @@ const LOSS_PROBE_BACKOFF_DELAY: Duration = Duration::from_millis(100);
 const LOSS_PROBE_USEFUL_WITHIN: Duration = Duration::from_millis(80);
 /// A peer that was silent for this long gets no additional pings: lost packets are not the reason for its silence.
 const LOSS_PROBE_PEER_SILENCE_MAX: Duration = Duration::from_secs(2);
+
+/// The most extra pings on all links of a node, until one of them has a quick answer.
+const NODE_LOSS_PROBES_MAX: u32 = QUICK_LOSS_PROBES_MAX;
+
+/// Counts the extra pings of all links since the last quick answer. Silence on all of them may mean that the network has
+/// become slow, and then the pings alone would fill it.
+#[derive(Debug, Default)]
+pub struct LossProbeBudget(AtomicU32);
+
+impl LossProbeBudget {
+    /// Takes one ping from the budget, and returns whether there was one.
+    pub fn take(&self) -> bool {
+        let next = |sent| (sent < NODE_LOSS_PROBES_MAX).then(|| sent + 1);
+        self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).is_ok()
+    }
+
+    /// Handles the answer to any ping.
+    pub fn handle_pong(&self, round_trip: Duration) {
+        if 2 * round_trip <= LOSS_PROBE_USEFUL_WITHIN {
+            self.0.store(0, Ordering::Relaxed);
+        }
+    }
+}
 
 /// Schedules the extra pings after a burst of frames, which make TCP notice a lost last packet sooner.
 #[derive(Debug)]

@@ -26,7 +26,7 @@ mod preamble;
 mod secure;
 mod tls;
 
-pub use connection::{Halves, TransportHandle, UnauthenticatedConnection};
+pub use connection::{Halves, TransportHandle, TransportRoundTrip, UnauthenticatedConnection};
 pub use error::{LinkError, MalformedWanFrame, decode_frame_body};
 pub use handshake::{
     Accepts, EstablishedStream, HandshakeError, LinkCredentials, decrypt_received_into, exchange_preambles,
@@ -34,7 +34,7 @@ pub use handshake::{
 };
 pub use held::ForwardAckThrottle;
 pub use hello::{AdvertisedAddresses, LinkHello, ProtocolRange, SUPPORTED_PROTOCOLS};
-pub use loss_probes::TailLossProbes;
+pub use loss_probes::{LossProbeBudget, TailLossProbes};
 pub use pings::{LinkPingState, PingVerdict};
 pub use preamble::LinkSecurityPreamble;
 pub use secure::{

@@ -26,6 +26,8 @@ pub struct LinkPingState {
     pub network: NetworkConditions,
     /// When the first ping since the last pong was sent. Only a pong shows that the outgoing direction works.
     pub unanswered_since: Option<Instant>,
+    /// The time stamp of the peer's last ping, until the writer takes it for the answer.
+    pub pong_due: Option<u64>,
     pinged: Instant,
     written: Instant,
     /// When the first frame that expects an answer was sent since the last read. `waiting_since` is that time for a
@@ -57,6 +59,7 @@ impl LinkPingState {
         LinkPingState {
             network,
             unanswered_since: None,
+            pong_due: None,
             pinged: now,
             written: now,
             asked: None,
@@ -169,15 +172,21 @@ impl LinkPingState {
         due.inspect(|due| self.due = *due).is_some()
     }
 
-    /// Returns whether the writer has to send a ping.
+    /// Returns whether the writer has to send a ping or a pong.
     pub fn is_wanted(&self) -> bool {
-        self.is_wanted
+        self.is_wanted || self.pong_due.is_some()
     }
 
     /// Returns whether the link is silent, or was so lately. The bytes that end a silence may be old: a kernel goes on
     /// sending for a process that has died.
     pub fn was_recently_silent(&self, now: Instant) -> bool {
         self.is_silent || self.recovered.is_some_and(|at| now < at + CLOSE_SILENT_LINK_AFTER)
+    }
+
+    /// Returns whether bytes have ended a silence, but no pong has. Then only the incoming direction may work.
+    pub fn may_be_one_way(&self, now: Instant) -> bool {
+        let is_unanswered = |at: Instant| self.unanswered_since.is_some_and(|since| since < at);
+        self.was_recently_silent(now) && self.recovered.is_some_and(is_unanswered)
     }
 
     /// Returns the time of the first unanswered ping, if the link is silent.

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use super::LinkTransport;
 use super::entry::{LinkGrade, PublishedLinkQuality};
-use super::loss::{CLEAR_LOSSY_MARK_AFTER, PacketLossMeter};
+use super::loss::{CLEAR_LOSSY_MARK_AFTER, FAST, PacketLossMeter};
 use super::round_trips::{RoundTripEstimator, SAMPLE_ROUND_TRIP_EVERY};
 use crate::backoff::Backoff;
 use rumormq_gossip::probe::NetworkConditions;
@@ -51,6 +51,8 @@ pub struct LinkMeasurements<'a> {
     pub silent_since: Option<Instant>,
     /// The state of the network, as probes measure it.
     pub network: NetworkConditions,
+    /// When the last ping or probe was sent whose answer was in time for a LAN.
+    pub lan_confirmed: Option<Instant>,
     /// Returns how many packets the link has sent, and how many of them were lost.
     pub packets: &'a dyn Fn() -> Option<(u64, u64)>,
     /// Whether datagrams arrive from the link's other end.
@@ -112,6 +114,10 @@ impl LinkQualityGauge {
             return None;
         };
         let former = std::mem::replace(&mut self.network, reading.network);
+        // The node has left a LAN. A congested network adds no samples, so the LAN's round trip would stay.
+        if former.shortest() <= FAST && self.network.shortest() > FAST && self.network.is_thin {
+            self.round_trips.forget_answers();
+        }
         if self.network.is_thin {
             // Congestion is no fault of the link. So its degradations are forgotten, as are the TCP losses from just
             // before the congestion was detected.
@@ -273,7 +279,7 @@ impl LinkQualityGauge {
             false => {
                 let packets = (sent.saturating_sub(before.0), lost.saturating_sub(before.1));
 
-                self.loss.handle_packets(packets, reading.is_busy, self.network, now);
+                self.loss.handle_packets(packets, reading.is_busy, self.network, reading.lan_confirmed, now);
             }
         }
     }

@@ -33,17 +33,20 @@ pub(super) struct PacketLossMeter {
     sent: f64,
     lost: f64,
     measured: Option<Instant>,
+    /// When the recent losses began.
+    losing_since: Option<Instant>,
     lossy_until: Option<Instant>,
 }
 
 impl PacketLossMeter {
     /// Handles the numbers of packets that were sent and lost since the last call. `is_busy` says that many messages
-    /// are under way.
+    /// are under way, and `lan_confirmed` when the last ping or probe was sent whose answer was in time for a LAN.
     pub fn handle_packets(
         &mut self,
         (sent, lost): (u64, u64),
         is_busy: bool,
         network: NetworkConditions,
+        lan_confirmed: Option<Instant>,
         now: Instant,
     ) {
         let passed =
@@ -58,8 +61,15 @@ impl PacketLossMeter {
         let scale = (LOSS_SAMPLE_PACKETS_MAX / sent.max(1.0)).min(1.0);
         (self.sent, self.lost) = (sent * scale, lost * scale);
         // Whether changing to QUIC is worthwhile. It is not if TCP already saturates the network.
+        // The losses may also be the first sign of a slower network, which handshakes would fill.
+        self.losing_since =
+            (self.lost >= LOSSY_LINK_THRESHOLD / 3.0).then(|| self.losing_since.unwrap_or(now));
         let pays = !network.is_thin
-            && (network.shortest() <= FAST || is_busy || self.sent >= LOSS_SAMPLE_PACKETS_MAX * 0.99);
+            && if network.shortest() <= FAST {
+                lan_confirmed >= self.losing_since
+            } else {
+                is_busy || self.sent >= LOSS_SAMPLE_PACKETS_MAX * 0.99
+            };
         if self.lost >= LOSSY_LINK_THRESHOLD && pays
             || self.lossy_until.is_some() && self.share() >= CLEAN_LINK_LOSS_RATE_MAX
         {

@@ -51,6 +51,11 @@ impl RoundTripEstimator {
         self.longest = took.max(self.longest * 7 / 8);
     }
 
+    /// Forgets the answers on a former network.
+    pub(super) fn forget_answers(&mut self) {
+        *self = RoundTripEstimator { published_ms: self.published_ms, ..RoundTripEstimator::default() };
+    }
+
     /// Returns the round trip to publish, which changes only by large steps.
     pub(super) fn published_ms(&mut self, network: NetworkConditions) -> u16 {
         // The first pings wait behind the initial exchange of state, so the network's round trip caps the early

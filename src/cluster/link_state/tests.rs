@@ -152,6 +152,7 @@ impl Bench {
                 proof,
                 silent_since: Some(proof.answered).filter(|at| self.now >= *at + Duration::from_millis(900)),
                 network: self.network,
+                lan_confirmed: Some(self.now),
                 packets,
                 is_heard: works,
                 is_busy: false,

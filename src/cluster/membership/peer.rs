@@ -526,7 +526,9 @@ impl Peer {
     pub fn is_all_sent_and_acked(&self) -> bool {
         let state = self.state.lock();
         let is_written = state.routed.as_ref().is_none_or(|routed| routed.queue.is_empty());
-        let is_passed = state.link.as_ref().is_none_or(|link| link.passing.lock().direct_bytes() == 0);
+        let is_passed = state.link.as_ref().is_none_or(|link| {
+            link.passing.lock().direct_bytes() == 0 && !link.has_unsent.load(Ordering::Relaxed)
+        });
         is_written && is_passed && state.queue.is_empty() && state.stream.is_empty()
     }
 

@@ -1,6 +1,7 @@
 //! Decides whether a link is the bottleneck. This module is pure.
 //!
-//! Loss delays some pings, and a slow subscriber delays only messages. A full network delays all pings and the messages.
+//! Loss delays some pings, and a slow subscriber delays only messages. A full network delays all pings, or keeps
+//! messages waiting for the send window.
 
 use std::time::{Duration, Instant};
 
@@ -41,10 +42,11 @@ pub struct BottleneckLink {
 }
 
 impl LinkCongestionDetector {
-    /// Handles the answer to a ping that has spent `delay` in queues. `sent` has the node's bytes so far.
-    pub fn handle_answer(&mut self, delay: Duration, sent: BytesByPurpose, now: Instant) {
+    /// Handles the answer to a ping that has spent `delay` in queues. `is_held` says that messages wait for the send window.
+    /// `sent` has the node's bytes so far.
+    pub fn handle_answer(&mut self, delay: Duration, is_held: bool, sent: BytesByPurpose, now: Instant) {
         let earlier = self.0.take().filter(|late| now < late.last + LATE_PING_EXPIRES_AFTER);
-        self.0 = (delay >= CONGESTION_DELAY_THRESHOLD).then(|| match earlier {
+        self.0 = (is_held || delay >= CONGESTION_DELAY_THRESHOLD).then(|| match earlier {
             Some(late) => LatePingAnswers { last: now, count: late.count.saturating_add(1), delay, ..late },
             None => LatePingAnswers { first: now, last: now, count: 1, delay, sent },
         });
@@ -74,7 +76,12 @@ mod tests {
         let (mut congestion, start) = (LinkCongestionDetector::default(), clock::now());
         let sent = |second: u32| BytesByPurpose([9, 0, 0, 1000 * u64::from(second), 0]);
         for (second, delay) in answers {
-            congestion.handle_answer(Duration::from_millis(delay), sent(second), start + SECOND * second);
+            congestion.handle_answer(
+                Duration::from_millis(delay),
+                false,
+                sent(second),
+                start + SECOND * second,
+            );
         }
         congestion.bottleneck(waited, sent(100), start + SECOND * 100)
     }

@@ -17,6 +17,8 @@ pub struct ClusterCounters {
     pub member_transitions: IntCounterVec,
     /// Bytes sent to other nodes.
     pub sent: SentByteCounters,
+    /// Bytes of all Ethernet frames sent to other nodes.
+    pub wire_bytes: IntCounter,
     /// Bytes of deltas sent.
     pub delta_bytes_out: IntCounter,
     /// Bytes of deltas received.
@@ -92,6 +94,10 @@ impl Default for ClusterCounters {
         );
         let relay_unroutable =
             counter("relay_unroutable_total", "Frames to be relayed to a node that this node does not know.");
+        let wire_bytes = counter(
+            "cluster_wire_bytes_total",
+            "Bytes sent to other nodes, as whole Ethernet frames, with handshakes, acknowledgements and retransmissions.",
+        );
         let path_changes = counter("path_changes_total", "Changes of the paths to members of the site.");
         let quic_dropped = counter(
             "quic_datagrams_dropped_total",
@@ -128,6 +134,7 @@ impl Default for ClusterCounters {
             dropped_forgotten: counter_without_name(),
             relay_unroutable,
             path_changes,
+            wire_bytes,
             quic_dropped,
             retained_unconfirmed,
             delta_bytes_out: bytes.with_label_values(&["out"]),

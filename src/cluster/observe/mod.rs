@@ -21,4 +21,4 @@ pub use events::{
     ClusterEventLog, EventSubject, NewClusterEvent, Newest, RecordedClusterEvent, SessionMoveResult,
 };
 pub use long_work::{LongWork, LongWorkKind, estimate_seconds_left};
-pub use sent_bytes::SentByteCounters;
+pub use sent_bytes::{SentByteCounters, TcpWireMeter};

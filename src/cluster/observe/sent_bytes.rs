@@ -1,8 +1,11 @@
 //! Counts the bytes that this node sends to other nodes.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use prometheus::{IntCounter, IntCounterVec};
 
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose};
+use crate::machine::socket::PacketCount;
 
 /// The bytes sent to other nodes, with a counter for each [`TrafficPurpose`]. Clones share the counters.
 #[derive(Clone, Debug)]
@@ -30,5 +33,26 @@ impl SentByteCounters {
     /// Returns the bytes since the node's start.
     pub fn totals(&self) -> BytesByPurpose {
         BytesByPurpose(self.0.each_ref().map(IntCounter::get))
+    }
+}
+
+/// Adds the Ethernet frames of a TCP connection to a counter. Only the kernel knows them, so they are counted on request.
+#[derive(Debug)]
+pub struct TcpWireMeter {
+    packets: PacketCount,
+    counted: AtomicU64,
+    counter: IntCounter,
+}
+
+impl TcpWireMeter {
+    /// Creates the meter of a new connection.
+    pub fn new(packets: PacketCount, counter: IntCounter) -> TcpWireMeter {
+        TcpWireMeter { packets, counted: AtomicU64::new(0), counter }
+    }
+
+    /// Counts the frames since the last call.
+    pub fn update(&self) {
+        let all = self.packets.wire_bytes().unwrap_or(0);
+        self.counter.inc_by(all.saturating_sub(self.counted.fetch_max(all, Ordering::Relaxed)));
     }
 }

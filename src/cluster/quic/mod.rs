@@ -35,7 +35,7 @@ use tokio::time::timeout;
 
 use crate::cluster::link_state::UNMEASURED_PATH_ROUND_TRIP;
 use crate::cluster::wakeups::wait_while;
-use crate::machine::socket::{DatagramSocket, PacketCount};
+use crate::machine::socket::{DatagramSocket, PacketCount, SentPackets};
 use crate::machine::{clock, spawn};
 #[cfg(any(test, fuzzing))]
 pub(crate) use port::fuzz;
@@ -68,15 +68,20 @@ pub struct QuicStream {
 
 /// A connection. When this is dropped, it delivers what was written and closes.
 pub struct QuicConnection {
-    connection: quinn::Connection,
+    pub(super) connection: quinn::Connection,
     _in_use: oneshot::Sender<()>,
 }
 
 impl QuicEndpoint {
     /// Begins to read the socket. `accepts` says whether other nodes may connect. `dropped` counts the datagrams that
-    /// belong to no connection.
-    pub fn start(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> io::Result<QuicEndpoint> {
-        let port = Arc::new(QuicAndGossipSocket::new(socket, accepts, dropped));
+    /// belong to no connection, and `wire_bytes` the Ethernet frames of all that are sent.
+    pub fn start(
+        socket: DatagramSocket,
+        accepts: bool,
+        dropped: IntCounter,
+        wire_bytes: IntCounter,
+    ) -> io::Result<QuicEndpoint> {
+        let port = Arc::new(QuicAndGossipSocket::new(socket, accepts, dropped, wire_bytes));
         let server = accepts.then(settings::server).transpose()?;
         let endpoint = Endpoint::new_with_abstract_socket(
             settings::endpoint(),
@@ -186,7 +191,9 @@ impl QuicConnection {
     pub fn packets(&self) -> PacketCount {
         let connection = self.connection.clone();
         PacketCount::new(move || {
-            Some(connection.stats().path).map(|path| (path.sent_packets, path.lost_packets))
+            let path = connection.stats().path;
+            // The socket counts the bytes of all datagrams.
+            Some(SentPackets { count: path.sent_packets, lost: path.lost_packets, wire_bytes: 0 })
         })
     }
 }

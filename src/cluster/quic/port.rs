@@ -18,7 +18,7 @@ use quinn::{AsyncUdpSocket, UdpPoller};
 use rumormq_gossip::chitchat::Datagrams;
 use tokio::sync::Notify;
 
-use crate::machine::socket::DatagramSocket;
+use crate::machine::socket::{DatagramSocket, frame_header_bytes};
 
 /// The prefix of all QUIC connection identifiers, which tells QUIC packets from gossip. Gossip has `MQ` at that offset.
 pub(super) const QUIC_CONNECTION_ID_PREFIX: [u8; 2] = *b"ql";
@@ -26,6 +26,7 @@ pub(super) const QUIC_CONNECTION_ID_PREFIX: [u8; 2] = *b"ql";
 const GOSSIP_INBOX_LIMITS: (usize, usize) = (4096, 1 << 20);
 /// The shortest datagram that can open a connection (RFC 9000, 14.1).
 const QUIC_INITIAL_DATAGRAM_LEN_MIN: usize = 1200;
+const UDP_HEADER_BYTES: u64 = 8;
 
 /// The UDP socket of the cluster port. It sorts incoming datagrams into QUIC and membership gossip.
 pub(super) struct QuicAndGossipSocket {
@@ -36,6 +37,7 @@ pub(super) struct QuicAndGossipSocket {
     /// The number of QUIC connections with each address. No other lock is taken while this is held.
     expected: Mutex<BTreeMap<SocketAddr, usize>>,
     dropped: IntCounter,
+    wire_bytes: IntCounter,
     gossip: Mutex<GossipInbox>,
     arrived: Notify,
 }
@@ -60,7 +62,12 @@ enum DatagramKind {
 }
 
 impl QuicAndGossipSocket {
-    pub fn new(socket: DatagramSocket, accepts: bool, dropped: IntCounter) -> QuicAndGossipSocket {
+    pub fn new(
+        socket: DatagramSocket,
+        accepts: bool,
+        dropped: IntCounter,
+        wire_bytes: IntCounter,
+    ) -> QuicAndGossipSocket {
         let (address, socket) = (socket.address(), RwLock::new(Some(socket)));
         QuicAndGossipSocket {
             socket,
@@ -68,6 +75,7 @@ impl QuicAndGossipSocket {
             accepts,
             expected: Mutex::default(),
             dropped,
+            wire_bytes,
             gossip: Mutex::default(),
             arrived: Notify::new(),
         }
@@ -87,7 +95,12 @@ impl QuicAndGossipSocket {
     }
 
     fn send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
-        self.socket.read().as_ref().ok_or(io::ErrorKind::NotConnected)?.try_send(transmit)
+        self.socket.read().as_ref().ok_or(io::ErrorKind::NotConnected)?.try_send(transmit)?;
+        let Transmit { destination, contents, segment_size, .. } = transmit;
+        let datagrams = segment_size.map_or(1, |size| contents.len().div_ceil(size.max(1))) as u64;
+        let headers = datagrams * (frame_header_bytes(*destination) + UDP_HEADER_BYTES);
+        self.wire_bytes.inc_by(contents.len() as u64 + headers);
+        Ok(())
     }
 
     /// Returns whether a datagram is for QUIC. Any other is passed on or dropped here.

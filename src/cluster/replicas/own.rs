@@ -127,17 +127,16 @@ impl Replicas {
 
     /// Returns the state of the link or path to a replica's keeper.
     pub fn way_to(&self, ReplicaTarget { keeper, .. }: &ReplicaTarget) -> KeeperPathState {
+        let peer = self.context.peer(&keeper.name);
+        let link = peer.filter(|it| it.destination_and_first_relay().is_none()).and_then(|it| it.link());
+        let is_one_way = link.as_ref().is_some_and(|it| it.pings.lock().may_be_one_way(clock::now()));
         KeeperPathState {
             is_reachable: self.context.is_reachable(keeper),
-            answers: self.context.answers(keeper),
+            answers: self.context.answers(keeper) && !is_one_way,
             has_room: self.context.has_room(keeper),
             wan_link: self.context.is_far(&keeper.name).then(|| self.context.round_trip_to(keeper)),
             round_trip: self.context.round_trip_to(keeper),
-            link: self
-                .context
-                .peer(&keeper.name)
-                .filter(|peer| peer.destination_and_first_relay().is_none())
-                .and_then(|peer| Some(peer.link()?.id)),
+            link: link.map(|it| it.id),
         }
     }
 

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use rumormq_gossip::probe::NetworkConditions;
 use rumormq_gossip::{
     Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Message, Node, NodeName,
     RestartReason, SetId,
@@ -25,9 +26,11 @@ use super::{ReplicatedSets, SetWatcher};
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
+use crate::cluster::link_state::is_slow;
 use crate::cluster::membership::{Link, Peer, Peers};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::sites::WaitFor;
+use crate::cluster::window::SharedSendWindow;
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
@@ -80,6 +83,10 @@ const ROUTE_WAIT_COOLDOWN: Duration = Duration::from_secs(10);
 /// The routes and claims of a node's earlier incarnation stay for at most this time plus `forget_after` after the next
 /// incarnation is known. They go sooner if the new incarnation says that it no longer needs them.
 const OLD_INCARNATION_EXTRA_HOLD_MAX: Duration = Duration::from_secs(120);
+
+/// The size of a lane's piece on a slow network, in send windows and at least in bytes. Each piece costs a request.
+const SLOW_DELTA_WINDOWS: usize = 4;
+const SLOW_DELTA_BYTES_MIN: usize = 4 << 10;
 
 /// Work to do after the lock is released.
 #[derive(Default)]
@@ -135,6 +142,21 @@ impl SetReplication {
             planned: None,
             restarted: None,
             converged_since: None,
+        }
+    }
+
+    /// Handles the measured state of the network. On a slow one, lanes travel in pieces that take a few round trips each.
+    pub fn handle_network(&mut self, network: NetworkConditions, window: &SharedSendWindow) {
+        self.node.handle_network(network.delay, network.pause());
+        let piece = is_slow(network).then(|| (SLOW_DELTA_WINDOWS * window.size()).max(SLOW_DELTA_BYTES_MIN));
+        self.node.limit_delta_bytes(piece);
+    }
+
+    /// Keeps a request from being repeated while its answer may be on its way. Call this before a tick.
+    pub fn defer_queued_repairs(&mut self, peers: &Peers, now: Instant) {
+        let links = self.node.overdue_repair_sources(now).filter_map(|peer| peers.link_to(&peer.name));
+        for link in Vec::from_iter(links.filter(|link| link.is_full(now))) {
+            self.node.handle_full_link(&link.incarnation_id, now);
         }
     }
 

@@ -14,14 +14,11 @@ use crate::cluster::link_state::PathDelay;
 const INITIAL_SEND_WINDOW_BYTES: usize = 64 << 10;
 /// The smallest window. A link that takes long for so few bytes is slow.
 const SEND_WINDOW_BYTES_MIN: usize = 16 << 10;
-/// The smallest window while the network is full. All streams may share one channel.
+/// The smallest window while a WAN link is full. Within a site, the node's [window](crate::cluster::window) protects the network.
 const CONGESTED_SEND_WINDOW_MIN: usize = 1 << 10;
-/// The queueing delay that streams aim at on a low-bandwidth network. With less, the channel idles during
+/// The queueing delay that streams aim at on a low-bandwidth WAN link. With less, the channel idles during
 /// retransmissions.
 const LOW_BANDWIDTH_TARGET_DELAY: Duration = Duration::from_millis(250);
-/// The first window in bytes on a path that may have little bandwidth. A radio link takes seconds to carry the usual
-/// one.
-const LOW_BANDWIDTH_INITIAL_WINDOW: usize = 4 << 10;
 
 /// The largest window. It is enough for 40 MB/s at 100 ms.
 const SEND_WINDOW_BYTES_MAX: usize = 4 << 20;
@@ -43,8 +40,6 @@ pub struct StreamSendWindow {
     /// Whether the window has been full since the last measurement. Otherwise a short delay is no reason to let it
     /// grow.
     limited: bool,
-    /// Whether a full window has been acknowledged.
-    is_tried: bool,
     /// The network delay to the destination. `is_far` says whether the destination is in another site.
     pub delay: PathDelay,
     pub is_far: bool,
@@ -58,7 +53,6 @@ impl Default for StreamSendWindow {
             slowest: Duration::ZERO,
             timed: None,
             limited: false,
-            is_tried: false,
             delay: PathDelay::default(),
             is_far: false,
         }
@@ -79,11 +73,7 @@ impl StreamSendWindow {
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
         debug_assert!(self.window >= CONGESTED_SEND_WINDOW_MIN, "the window is below its minimum");
-        if !self.is_tried && !self.is_far && self.delay.may_have_low_bandwidth() {
-            self.window.min(LOW_BANDWIDTH_INITIAL_WINDOW * self.round_trip_factor())
-        } else {
-            self.window
-        }
+        self.window
     }
 
     /// Returns the factor for the small windows of low-bandwidth paths. It grows with the round trip, because a longer
@@ -114,13 +104,13 @@ impl StreamSendWindow {
         let PathDelay { round_trip, repair, queue, is_thin } = self.delay;
         let grows_below = WINDOW_GROWS_BELOW_DELAY + 4 * round_trip + repair;
         let shrinks_above = WINDOW_SHRINKS_ABOVE_DELAY + 10 * round_trip + 3 * repair;
-        self.window = self.window();
-        self.is_tried |= limited;
         match took - quickest {
-            _ if queue > LOW_BANDWIDTH_TARGET_DELAY.max(round_trip) => {
+            _ if self.is_far && queue > LOW_BANDWIDTH_TARGET_DELAY.max(round_trip) => {
                 self.window = (self.window * 3 / 4).max(CONGESTED_SEND_WINDOW_MIN * self.round_trip_factor())
             }
-            caused if caused < grows_below + LOW_BANDWIDTH_TARGET_DELAY && limited && is_thin => {
+            caused
+                if caused < grows_below + LOW_BANDWIDTH_TARGET_DELAY && limited && self.is_far && is_thin =>
+            {
                 self.window = (self.window + self.window / 4).min(SEND_WINDOW_BYTES_MAX)
             }
             caused if caused < grows_below && limited => {

@@ -16,6 +16,11 @@ impl ClusterTransport {
         self.membership.read().as_ref().map(Membership::conditions).unwrap_or_default()
     }
 
+    /// Returns when the last probe was sent whose answer was in time for a LAN.
+    pub(crate) fn lan_confirmed(&self) -> Option<Instant> {
+        self.membership.read().as_ref()?.lan_confirmed()
+    }
+
     /// Waits for `work`, at most for `limit` plus `round_trips` round trips. A round trip is at least `delay`, and
     /// grows if the network becomes congested during the wait.
     pub(crate) async fn within<T>(

@@ -4,7 +4,7 @@
 pub const HELLO: u8 = 1;
 /// Asks for [`PONG`] with the same body.
 pub const PING: u8 = 2;
-/// Answers [`PING`].
+/// Answers the last [`PING`].
 pub const PONG: u8 = 3;
 /// A message of the replicated sets.
 pub const GOSSIP: u8 = 4;

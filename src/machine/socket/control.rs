@@ -13,11 +13,30 @@ use super::{SimulatedStream, SocketStream, SocketWriter};
 #[cfg(target_os = "linux")]
 const KERNEL_UNSENT_BYTES_MAX: u32 = 8 << 10;
 
+/// The bytes of a TCP header with timestamps.
+const TCP_HEADER_BYTES: u64 = 32;
+
 /// A second handle of a connection, which stays open as long as this exists. On a simulated machine it only counts packets.
 pub struct SocketControl(Option<Socket>, Option<Weak<dyn SimulatedStream>>);
 
 /// The counters of a connection's packets.
-pub struct PacketCount(Box<dyn Fn() -> Option<(u64, u64)> + Send + Sync>);
+pub struct PacketCount(Box<dyn Fn() -> Option<SentPackets> + Send + Sync>);
+
+/// The packets that a connection has sent.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct SentPackets {
+    /// The packets with data.
+    pub count: u64,
+    /// The packets that were lost.
+    pub lost: u64,
+    /// The bytes of all Ethernet frames, with handshakes, acknowledgements and retransmissions.
+    pub wire_bytes: u64,
+}
+
+/// Returns the bytes of the Ethernet and IP headers of a packet to an address.
+pub fn frame_header_bytes(to: SocketAddr) -> u64 {
+    14 + if to.ip().to_canonical().is_ipv4() { 20 } else { 40 }
+}
 
 impl SocketStream {
     /// Returns a second handle.
@@ -79,7 +98,7 @@ impl SocketControl {
         let (ends, simulated) =
             (self.0.as_ref().filter(|_| cfg!(target_os = "linux")).and_then(ends), self.1.clone());
         PacketCount::new(move || match ends {
-            Some((local, remote)) => tcp_sent_and_resent_packets(local, remote),
+            Some((local, remote)) => tcp_sent_packets(local, remote),
             None => Some(simulated.as_ref()?.upgrade()?.packets()),
         })
     }
@@ -87,13 +106,18 @@ impl SocketControl {
 
 impl PacketCount {
     /// Creates counters that a function reads.
-    pub fn new(read: impl Fn() -> Option<(u64, u64)> + Send + Sync + 'static) -> PacketCount {
+    pub fn new(read: impl Fn() -> Option<SentPackets> + Send + Sync + 'static) -> PacketCount {
         PacketCount(Box::new(read))
     }
 
     /// Returns the number of packets that were sent, and of those that were lost.
     pub fn read(&self) -> Option<(u64, u64)> {
-        self.0()
+        self.0().map(|sent| (sent.count, sent.lost))
+    }
+
+    /// Returns [`SentPackets::wire_bytes`].
+    pub fn wire_bytes(&self) -> Option<u64> {
+        self.0().map(|sent| sent.wire_bytes)
     }
 }
 
@@ -103,9 +127,8 @@ impl fmt::Debug for PacketCount {
     }
 }
 
-/// Returns the number of packets that a TCP connection has sent, and of those that it had to send again. It asks Linux's
-/// `sock_diag`, because `TCP_INFO` has no safe interface.
-fn tcp_sent_and_resent_packets(local: SocketAddr, remote: SocketAddr) -> Option<(u64, u64)> {
+/// Returns the packets that a TCP connection has sent. It asks Linux's `sock_diag`, because `TCP_INFO` has no safe interface.
+fn tcp_sent_packets(local: SocketAddr, remote: SocketAddr) -> Option<SentPackets> {
     const NETLINK: (i32, i32) = (16, 4);
     const TCP_INFO: u16 = 2;
     let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1)));
@@ -131,8 +154,13 @@ fn tcp_sent_and_resent_packets(local: SocketAddr, remote: SocketAddr) -> Option<
             let field = |at: usize| Some(u32::from_ne_bytes(*rest.get(4 + at..)?.first_chunk()?).into());
             // These are `tcpi_data_segs_out`, `tcpi_total_retrans` and `tcpi_dsack_dups`.
             let (sent, repeated, needless): (u64, u64, _) = (field(156)?, field(100)?, field(216));
+            // These are `tcpi_segs_out` and `tcpi_bytes_sent`.
+            let headers = field(136)? * (frame_header_bytes(remote) + TCP_HEADER_BYTES);
+            let payload =
+                rest.get(4 + 200..).and_then(<[u8]>::first_chunk).copied().map_or(0, u64::from_ne_bytes);
             // A receiver that is only busy gets a packet twice, and says so.
-            return Some((sent, repeated.saturating_sub(needless.unwrap_or(0))));
+            let lost = repeated.saturating_sub(needless.unwrap_or(0));
+            return Some(SentPackets { count: sent, lost, wire_bytes: headers + payload });
         }
         rest = rest.get(usize::from(length?).max(4).next_multiple_of(4)..)?;
     }

@@ -18,7 +18,7 @@ use tokio::net::{TcpListener, TcpSocket};
 
 use super::current_simulated_machine;
 use crate::thin::SmallCodeSort;
-pub use control::{PacketCount, SocketControl};
+pub use control::{PacketCount, SentPackets, SocketControl, frame_header_bytes};
 pub use datagrams::{DatagramSocket, SimulatedDatagrams};
 pub use dialing::{connect_by_name, connect_rotating_addresses, connect_to_any, interleave_families};
 pub use interfaces::InterfaceWatch;

@@ -51,8 +51,8 @@ pub trait SimulatedStream: Send + Sync {
     /// Tells the other end that nothing more is written.
     fn shut_down(&self);
 
-    /// Returns the number of packets that were sent, and of those that were sent again.
-    fn packets(&self) -> (u64, u64);
+    /// Returns the packets that were sent.
+    fn packets(&self) -> super::SentPackets;
 }
 
 impl From<TcpStream> for SocketStream {

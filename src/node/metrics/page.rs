@@ -40,10 +40,25 @@ impl MetricsPage {
         labels: &[&str],
         values: impl IntoIterator<Item = (Vec<&'a str>, u64)>,
     ) {
+        self.float_counters(
+            name,
+            help,
+            labels,
+            values.into_iter().map(|(labels, value)| (labels, value as f64)),
+        );
+    }
+
+    pub fn float_counters<'a>(
+        &mut self,
+        name: &str,
+        help: &str,
+        labels: &[&str],
+        values: impl IntoIterator<Item = (Vec<&'a str>, f64)>,
+    ) {
         let family =
             CounterVec::new(Opts::new(format!("rumormq_{name}"), help), labels).expect("names are literals");
         for (label_values, value) in values {
-            family.with_label_values(&label_values).inc_by(value as f64);
+            family.with_label_values(&label_values).inc_by(value);
         }
         self.0.extend(family.collect());
     }

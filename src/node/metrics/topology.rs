@@ -2,6 +2,7 @@
 
 use super::page::MetricsPage;
 use crate::admin::view::LinkView;
+use crate::cluster::window::SharedSendWindow;
 use crate::node::members::topology::MemberPaths;
 
 impl MetricsPage {
@@ -39,6 +40,17 @@ impl MetricsPage {
             paths
                 .iter()
                 .filter_map(|(to, path)| Some((vec![to.as_str()], path.as_ref()?.round_trip.as_secs_f64()))),
+        );
+    }
+
+    pub fn send_window(&mut self, window: &SharedSendWindow) {
+        let help = "The limit on unanswered bytes to all slow peers of the site together.";
+        self.gauge("send_window_bytes", help, window.size() as f64);
+        self.float_counters(
+            "send_window_wait_seconds_total",
+            "Time during which traffic of this class has waited for room in the send window.",
+            &["class"],
+            window.waits().map(|(class, waited)| (vec![class.label()], waited.as_secs_f64())),
         );
     }
 

@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use rumormq::emulation::EndId;
 use rumormq::machine::files::DirectoryFiles;
 use rumormq::machine::mdns::MdnsService;
-use rumormq::machine::socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
+use rumormq::machine::socket::{SentPackets, SimulatedDatagrams, SimulatedListener, SimulatedStream};
 use rumormq::machine::{SimulatedFuture, SimulatedMachine, clock};
 use tokio::io::ReadBuf;
 use tokio::time::sleep;
@@ -171,7 +171,7 @@ impl SimulatedStream for TcpEnd {
         self.0.with_network(|network| network.shut_down(self.1));
     }
 
-    fn packets(&self) -> (u64, u64) {
+    fn packets(&self) -> SentPackets {
         self.0.network.lock().packets(self.1)
     }
 }

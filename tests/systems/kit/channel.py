@@ -74,6 +74,7 @@ class Channel(Carrier):
         self.neighbours = [{macs[other]: other for other in topology.neighbours(number)} for number in range(len(taps))]
         self.counters = [multiprocessing.RawArray("q", len(COUNTERS)) for _ in taps]
         self.is_unplugged = multiprocessing.RawArray("b", len(taps))
+        self.is_lan = multiprocessing.RawValue("b")
         super().__init__(taps)
 
     def sent(self) -> list[Counter[str]]:
@@ -83,6 +84,10 @@ class Channel(Carrier):
     def unplug(self, number: int, is_unplugged: bool = True) -> None:
         """Loses all further frames from and to a host, or ends that. No kernel notices that."""
         self.is_unplugged[number] = is_unplugged
+
+    def act_as_lan(self, is_lan: bool) -> None:
+        """Lifts the profile's rate, delay and loss, or ends that."""
+        self.is_lan.value = is_lan
 
     def carry(self) -> None:
         end_with_parent()
@@ -97,13 +102,17 @@ class Channel(Carrier):
             for tap in select.select(self.taps, [], [], max(0, min(deadlines) - time.monotonic()) if deadlines else None)[0]:
                 sender = self.taps.index(tap)
                 for frame in self.read(sender):
-                    transmitters[sender % len(transmitters)].handle_frame(sender, frame, time.monotonic())
+                    if self.is_lan.value:
+                        for receiver in self.receivers(sender, frame, 0):
+                            heapq.heappush(in_flight, (time.monotonic(), receiver, frame))
+                    else:
+                        transmitters[sender % len(transmitters)].handle_frame(sender, frame, time.monotonic())
             now = time.monotonic()
             for sender, frame, sent_at in (sent for it in transmitters if it.queues for sent in it.poll_frames(now)):
                 if sent_at is None:
                     self.count(sender, "dropped_bytes", frame)
                     continue
-                for receiver in self.receivers(sender, frame):
+                for receiver in self.receivers(sender, frame, self.profile.loss_percent):
                     heapq.heappush(in_flight, (sent_at + self.delay(), receiver, frame))
             while in_flight and in_flight[0][0] <= now:
                 _, receiver, frame = heapq.heappop(in_flight)
@@ -125,12 +134,12 @@ class Channel(Carrier):
         self.counters[sender][at] += len(frame)
         self.counters[sender][at + 1] += 1
 
-    def receivers(self, sender: int, frame: bytes) -> list[int]:
+    def receivers(self, sender: int, frame: bytes, loss_percent: float) -> list[int]:
         if len(frame) > ETHERNET_HEADER + self.profile.mtu:
             return []
         destination, is_multicast = frame[:6], frame[0] & 1
         addressed = (number for mac, number in self.neighbours[sender].items() if is_multicast or mac == destination)
-        return [it for it in addressed if not self.is_unplugged[it] and 100 * self.chance.random() >= self.profile.loss_percent]
+        return [it for it in addressed if not self.is_unplugged[it] and 100 * self.chance.random() >= loss_percent]
 
     def delay(self) -> float:
         """Returns the seconds that a frame takes in one direction."""

@@ -1,6 +1,7 @@
 """Checks that a cluster is quiet when idle, and works on thin networks. The long variants need an optimised build."""
 
 import math
+import threading
 import time
 from collections.abc import Callable
 from contextlib import ExitStack, closing
@@ -29,8 +30,9 @@ class Case:
     stack: ExitStack
     check: Callable[[str, bool, str], None]
 
-    def start(self, network: str, settle: float = 0) -> RumorMq:
+    def start(self, network: str, settle: float = 0, is_lan: bool = False) -> RumorMq:
         cluster = self.stack.enter_context(closing(RumorMq(Layout.parse(network), self.directory, self.binary)))
+        cluster.network.channel.act_as_lan(is_lan)
         figures = scenarios.start(cluster, CONVERGENCE)
         assert figures["converged_after"] < math.inf, f"the nodes have not converged after {CONVERGENCE} s"
         self.at_most(figures, converged_after=CONVERGENCE, start_deaths=0)
@@ -92,6 +94,25 @@ def test_readings_and_an_invitation(case: Case, network: str, seconds: int) -> N
     case.at_most(figures, **{"p95" if seconds >= 60 else "p50": 2})
     if network == "radio":
         case.at_most(scenarios.invite(cluster, CONVERGENCE), joined_after=CONVERGENCE)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("network", ["radio", "wifi", "narrow"])
+def test_nodes_leave_a_lan(case: Case, network: str) -> None:
+    cluster = case.start(network, settle=15, is_lan=True)
+
+    def counted() -> float:
+        return sum(node.samples("cluster_wire_bytes_total", 20)[0] for node in cluster.nodes)
+
+    # The readings begin on the LAN.
+    change = threading.Timer(10, cluster.network.channel.act_as_lan, [False])
+    before, meter = counted(), scenarios.Meter(cluster)
+    change.start()
+    case.all_arrive(figures := scenarios.readings(cluster, 40, 60))
+    sent = meter.traffic()["bytes"] * len(cluster.nodes) * meter.elapsed()
+    figures["count_error"] = abs((counted() - before) / sent - 1)
+    figures["offered_share"] = 8 * figures["bytes"] * len(cluster.nodes) / (cluster.network.profile.bits_per_second or math.inf)
+    case.at_most(figures, p95=4 if network == "narrow" else 2, offered_share=1.1, count_error=0.1)
 
 
 @pytest.mark.parametrize(("network", "seconds"), [("radio:3", 4), long("radio", 60)])

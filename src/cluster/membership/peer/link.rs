@@ -11,9 +11,10 @@ use tokio::sync::Notify;
 
 use super::Peer;
 use crate::cluster::hop::HopQueue;
-use crate::cluster::link::LinkPingState;
+use crate::cluster::link::{LinkPingState, TransportRoundTrip};
 use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
-use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters};
+use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters, TcpWireMeter};
+use crate::cluster::window::SharedSendWindow;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;
@@ -48,7 +49,13 @@ pub struct Link {
     /// The name of the node that opened the connection.
     pub dialled_by: NodeName,
     /// Wakes the writer.
-    pub wake: Notify,
+    pub wake: Arc<Notify>,
+    /// The window that limits its writes while it is slow. A WAN link does not use it.
+    pub window: Arc<SharedSendWindow>,
+    /// The round trip as QUIC measures it.
+    pub transport_round_trip: TransportRoundTrip,
+    /// Counts the bytes of its TCP connection.
+    pub wire: Arc<TcpWireMeter>,
     /// Ends both tasks of the link.
     pub closed: Notify,
     /// When the link came up. The times in pings are relative to it.
@@ -65,6 +72,12 @@ pub struct Link {
     pub partial_micros: AtomicU64,
     /// Whether the writer is in the middle of a long frame, which it sends in pieces.
     pub has_long_frame: AtomicBool,
+    /// Whether the writer has bytes that wait for room in the window.
+    pub has_unsent: AtomicBool,
+    /// Whether the last read has ended in the middle of a frame.
+    pub is_within_frame: AtomicBool,
+    /// Whether the reader is in the middle of a background frame.
+    pub awaits_background: AtomicBool,
     /// Decides when to ping, and whether the link is silent. No other lock is taken while this is held.
     pub pings: Mutex<LinkPingState>,
     /// Wakes the task that runs the timers of `pings`.
@@ -105,9 +118,13 @@ impl Link {
             self.wake.notify_one();
         }
         let round_trip = now.saturating_duration_since(asked);
+        // A pong also waits behind lost packets. QUIC knows the time in the network alone.
+        let in_network = self.transport_round_trip.read().map_or(round_trip, |it| it.min(round_trip));
+        let holds_messages = self.window.holds_messages(self.id);
+        self.window.handle_answer(self.id, asked, in_network, now);
         self.shortest_round_trip.fetch_min(round_trip.as_micros() as u64, Ordering::Relaxed);
         let delay = self.queueing_delay();
-        self.congestion.lock().handle_answer(delay, self.sent.totals(), now);
+        self.congestion.lock().handle_answer(delay, holds_messages, self.sent.totals(), now);
         round_trip
     }
 
@@ -151,7 +168,9 @@ impl Link {
         let partial = Duration::from_micros(self.partial_micros.load(Ordering::Relaxed));
         let is_late = now < self.heard() + LINK_CONGESTION_THRESHOLD
             && self.queueing_delay() > LINK_CONGESTION_THRESHOLD;
-        is_late || !partial.is_zero() && now < self.started + partial + LINK_CONGESTION_THRESHOLD
+        is_late
+            || self.is_within_frame.load(Ordering::Relaxed) && !self.is_silent()
+            || !partial.is_zero() && now < self.started + partial + LINK_CONGESTION_THRESHOLD
     }
 
     /// Returns whether many messages wait for the link. `end` is the peer at its other end, or `None` for a WAN link,

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::pin::pin;
 use std::time::Duration;
 
+use prometheus::IntCounter;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -24,6 +25,8 @@ const PARALLEL_CONNECT_EVERY: Duration = Duration::from_millis(250);
 
 /// The most TCP connections that one attempt to dial opens in parallel.
 const PARALLEL_CONNECTS_MAX: usize = 6;
+/// The bytes of a SYN with its options.
+const SYN_BYTES: u64 = 40;
 
 /// The transports to try in one attempt to dial a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,7 +108,9 @@ impl ClusterTransport {
     ) -> io::Result<UnauthenticatedConnection> {
         let delay = self.conditions().delay.max(dial.round_trip.unwrap_or_default());
         match (transport, self.quic.get()) {
-            (LinkTransport::Tcp, _) => Ok(connect_tcp(address, delay, dial).await?.into()),
+            (LinkTransport::Tcp, _) => {
+                Ok(connect_tcp(address, delay, dial, &self.context.counters.wire_bytes).await?.into())
+            }
             (LinkTransport::Quic, Some(quic)) => Ok(self
                 .within(
                     DIAL_CONNECT_TIMEOUT,
@@ -120,13 +125,40 @@ impl ClusterTransport {
     }
 }
 
-async fn connect_tcp(address: SocketAddr, delay: Duration, dial: Dial) -> io::Result<SocketStream> {
+/// Counts the SYNs of a connection that does not open. The kernel repeats them every second, and keeps no count of them.
+struct UnansweredSyns {
+    wire_bytes: Option<IntCounter>,
+    address: SocketAddr,
+    began: Instant,
+}
+
+impl UnansweredSyns {
+    async fn connect(mut self) -> io::Result<SocketStream> {
+        socket::connect(self.address).await.inspect(|_| self.wire_bytes = None)
+    }
+}
+
+impl Drop for UnansweredSyns {
+    fn drop(&mut self) {
+        let (syns, bytes) =
+            (1 + self.began.elapsed().as_secs(), socket::frame_header_bytes(self.address) + SYN_BYTES);
+        self.wire_bytes.iter().for_each(|counter| counter.inc_by(syns * bytes));
+    }
+}
+
+async fn connect_tcp(
+    address: SocketAddr,
+    delay: Duration,
+    dial: Dial,
+    wire_bytes: &IntCounter,
+) -> io::Result<SocketStream> {
     let deadline =
         Instant::now() + DIAL_CONNECT_TIMEOUT + CONNECT_TIMEOUT_ROUND_TRIPS * delay.max(dial.delay());
     let mut attempts = JoinSet::new();
     let mut failure = io::Error::from(io::ErrorKind::TimedOut);
     loop {
-        spawn_in(&mut attempts, socket::connect(address));
+        let syns = UnansweredSyns { wire_bytes: Some(wire_bytes.clone()), address, began: Instant::now() };
+        spawn_in(&mut attempts, syns.connect());
         let is_last = dial.is_metered || attempts.len() >= PARALLEL_CONNECTS_MAX;
         let another = if is_last { deadline } else { Instant::now() + PARALLEL_CONNECT_EVERY + 4 * delay };
         loop {

@@ -15,6 +15,7 @@ use std::task::{Poll, Waker};
 
 use rumormq::emulation::{self, EndId, NetworkEmulator, StreamEvent};
 use rumormq::machine::mdns::MdnsService;
+use rumormq::machine::socket::SentPackets;
 use support::random::Random;
 
 use super::{HostId, Millis};
@@ -409,8 +410,10 @@ impl Network {
         Poll::Ready(Ok(bytes))
     }
 
-    pub fn packets(&self, id: EndId) -> (u64, u64) {
-        self.emulator.as_ref().and_then(|emulator| emulator.packets(id)).unwrap_or(self.ends[id].packets)
+    pub fn packets(&self, id: EndId) -> SentPackets {
+        let emulator = self.emulator.as_ref();
+        let (count, lost) = emulator.and_then(|it| it.packets(id)).unwrap_or(self.ends[id].packets);
+        SentPackets { count, lost, wire_bytes: emulator.and_then(|it| it.wire_bytes(id)).unwrap_or(0) }
     }
 
     fn room(&self, id: EndId) -> usize {

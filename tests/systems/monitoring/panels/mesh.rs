@@ -146,7 +146,37 @@ const PANELS: &[Panel] = &[
         ..LINES
     },
     Panel {
+        title: "Bytes on the wire",
+        unit: "Bps",
+        queries: &[query("sum (rate(rumormq_cluster_wire_bytes_total{@}[$__rate_interval]))", "all nodes")],
+        shows: "The Ethernet frames that nodes send to each other, with handshakes and retransmissions.",
+        healthy: "below the rate of a shared channel.",
+        ..LINES
+    },
+    Panel {
+        title: "Send window",
+        unit: "bytes",
+        queries: &[query("max by (node) (rumormq_send_window_bytes{@})", "{{node}}")],
+        shows: "How many unanswered bytes a node allows itself to all slow peers together. Peers on a LAN need no window.",
+        healthy: "about 2 kB when idle, more under load, and 1 kB on a full channel.",
+        ..LINES_BY_NAME
+    },
+    Panel {
+        title: "Waits for the send window, by class",
+        unit: "percentunit",
+        queries: &[query(
+            "max by (class) (rate(rumormq_send_window_wait_seconds_total{@}[$__rate_interval])) > 0",
+            "{{class}}",
+        )],
+        colors: &[("replicas", PURPLE), ("control", TEAL), ("background", SAND)],
+        if_empty: "Nothing waited",
+        shows: "The share of the time in which traffic waited for room, on the node where it waited longest.",
+        healthy: "low for control and messages. Background waits while retained messages cross a slow network.",
+        ..LINES
+    },
+    Panel {
         title: "The network is the bottleneck",
+        width: 24,
         kind: Kind::States,
         queries: &[built(
             || {

@@ -1,0 +1,24 @@
+//! The send window of a node: one limit on the unanswered bytes to all slow peers together (RFC 3124).
+//!
+//! For example, eight nodes share a radio channel, and node `a` has a retained picture for the seven others. Each of its
+//! connections would fill the channel's queue alone. With the window, they take turns with a packet or two, and a reading
+//! goes before the next piece.
+//!
+//! Invariant: a link with late or missing answers writes only answers, or bytes that the window has granted. The folder knows
+//! neither frames nor sockets.
+//!
+//! | file | job |
+//! |---|---|
+//! | `turns` | is the pure state machine: it counts the bytes in flight, and chooses the link and the class that go next |
+//! | `size` | adjusts the limit to the queue that answers show |
+//! | `shared` | lets the writers of all links use one state machine, and wakes them |
+
+mod shared;
+mod size;
+#[cfg(test)]
+mod tests;
+mod turns;
+
+pub use shared::SharedSendWindow;
+pub use size::PACKET_PAYLOAD_BYTES;
+pub use turns::{SendClass, SendDemand, SendGrant, SentPiece};
