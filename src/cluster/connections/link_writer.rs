@@ -187,7 +187,7 @@ impl LinkWriter {
         streams.background.is_open = is_slow && link.protocol >= BACKGROUND_STREAM_PROTOCOL;
         link.has_unsent.store(true, Ordering::Relaxed);
         let write = match self.source.end.clone() {
-            RemoteEnd::Peer(_) => self.pack_for_peer(&mut streams, out, now)?,
+            RemoteEnd::Peer(_) => self.pack_for_peer(&mut streams, out, is_slow, now)?,
             RemoteEnd::Site(wan_link) => self.pack_for_site(&mut streams, &wan_link, out, now)?,
         };
         link.has_long_frame.store(streams.has_long_frame_pending(), Ordering::Relaxed);
@@ -202,6 +202,7 @@ impl LinkWriter {
         &mut self,
         streams: &mut SlowHopWriter,
         out: &mut Vec<u8>,
+        is_slow: bool,
         now: Instant,
     ) -> Result<HopWrite, LinkError> {
         let link = self.source.link.clone();
@@ -214,15 +215,22 @@ impl LinkWriter {
         }
         let mut write = streams.poll_write(grant.map(|it| streams.limits_of(it)).unwrap_or_default())?;
         append_chunks(out, &write.bytes)?;
-        let (chunks, needs_ping) =
-            (out.len(), write.takes_room && link.window.needs_ping(out.len(), write.has_question));
+        // A long frame that compresses to nearly nothing would never use the window, and so stay in small pieces on a LAN.
+        let (chunks, granted) = (out.len(), grant.map_or(0, |it| it.bytes));
+        let is_tiny = !is_slow && streams.has_long_frame_pending() && 4 * chunks < granted;
+        let least = if is_tiny { granted } else { 0 };
+        let needs_ping = write.takes_room && link.window.needs_ping(chunks.max(least), write.has_question);
         let content =
             if write.has_question { WriteReplyExpectation::Questions } else { WriteReplyExpectation::Probes };
         let has_ping = self.source.append_pings(out, content, needs_ping, now);
         write.content.add(TrafficPurpose::Membership, out.len() - chunks);
         if write.takes_room || has_ping {
             let class = grant.map_or(SendClass::Control, |it| it.class);
-            link.window.handle_written(link.id, SentPiece { class, bytes: out.len(), has_ping }, now);
+            link.window.handle_written(
+                link.id,
+                SentPiece { class, bytes: out.len().max(least), has_ping },
+                now,
+            );
         }
         tracing::trace!(to = %link.incarnation_id.name, bytes = out.len(), ?grant, has_ping, window = link.window.size(), "piece");
         Ok(write)
