@@ -14,7 +14,7 @@ use crate::access::actions::TopicActionSet;
 use crate::access::origin::ClientConnectionInfo;
 use crate::access::password::file::PasswordFile;
 use crate::access::pattern::AclSubject;
-use crate::cluster::link::LinkHello;
+use crate::cluster::network::link::LinkHello;
 use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::handover::HandoverMessage;
@@ -42,14 +42,14 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("invitation", crate::node::fuzz_invitation),
     ("line", crate::cluster::fuzz_wan_link),
     ("link", link),
-    ("link_graph", crate::cluster::link_state::fuzz),
-    ("mdns", crate::cluster::addresses::fuzz),
+    ("link_graph", crate::cluster::network::link_state::fuzz),
+    ("mdns", crate::cluster::network::addresses::fuzz),
     #[cfg(feature = "cli")]
     ("mosquitto", crate::cli::import::fuzz_mosquitto),
     ("packet", packet),
     ("password_file", password_file),
     ("proxy_header", crate::net::proxy::fuzz),
-    ("quic_datagram", crate::cluster::quic::fuzz),
+    ("quic_datagram", crate::cluster::network::quic::fuzz),
     ("router", router),
     ("rule", crate::rules::fuzz),
     ("session", crate::session::fuzz::fuzz),

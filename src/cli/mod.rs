@@ -36,7 +36,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use crate::cluster::link::{ProtocolRange, SUPPORTED_PROTOCOLS};
+use crate::cluster::network::link::{ProtocolRange, SUPPORTED_PROTOCOLS};
 use crate::store::{IDENTITY_FORMAT, STATE_FORMAT};
 
 /// Runs the command with the arguments and the environment of the process.

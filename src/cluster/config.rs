@@ -7,9 +7,9 @@ use std::time::Duration;
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::seal::ClusterKeys;
 
-use super::addresses::OwnAddressSettings;
-use super::link::{AdvertisedAddresses, LinkTls, SUPPORTED_PROTOCOLS};
-use super::link_state::TransportChoice;
+use super::network::addresses::OwnAddressSettings;
+use super::network::link::{AdvertisedAddresses, LinkTls, SUPPORTED_PROTOCOLS};
+use super::network::link_state::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
 use super::wire::{DISKLESS_NODE_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_KEY, NODE_ZONE_KEY};

@@ -15,9 +15,9 @@ use rumormq_gossip::IncarnationId;
 
 use super::context::ClusterContext;
 use super::forward::{ForwardStreamId, ForwardStreams};
-use super::link::ForwardAckThrottle;
 use super::readers::CatchUpReaders;
 use super::sets::ReplicatedSets;
+use super::stream::ForwardAckThrottle;
 use super::transport::ClusterTransport;
 use super::wire::custody::{CustodyMessage, HeirForward, HeirMessage};
 use super::wire::forward::{ForwardRecipients, PublishNumberAndStamp};

@@ -21,27 +21,21 @@
 //! | `sets` | `ReplicatedSets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | `forward` | `ForwardStreams` | sends publishes to other nodes, and keeps them until these have them |
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
-//! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and decides when to dial |
+//! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and chooses the nodes to dial |
 //! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the paths to them |
 //! | `wan_link` | | is the WAN link, the one connection between two sites |
 //! | `membership` | | knows the other nodes |
 //! | `observe`, `config` | | have counters and events, and the settings |
 //! | `stream` | | has the two ends of a stream |
 //! | `host` | | is the interface to the broker |
-//! | `hop` | | queues and packs the frames of many nodes for one link or WAN link |
-//! | `window` | | limits the unanswered bytes to all slow peers together |
-//! | `link` | | opens a connection between two nodes |
-//! | `quic` | | has connections that survive loss, on the socket of the membership gossip |
-//! | `link_state` | | judges links, and computes the paths through them |
+//! | `network` | | has addresses, dialling, links, paths and the send window, and knows nothing of their users |
 //! | `wire` | | has the frames and messages |
 //! | `sites` | | works out the paths to other sites |
-//! | `addresses` | | knows where nodes may be reached, while their addresses change |
 //! | `activity` | | wakes the periodic tasks of a node that is in use |
 //! | `time` | `ClusterClock` | decides the cluster's time |
 //! | `wakeups` | | has the signals and common deadlines that tasks wait for |
 
 pub mod activity;
-pub mod addresses;
 pub mod config;
 mod connections;
 pub mod context;
@@ -50,16 +44,13 @@ pub mod forward;
 mod founding;
 pub mod handover;
 mod heirs;
-pub mod hop;
 pub mod host;
 mod lifecycle;
-pub mod link;
-pub mod link_state;
 pub mod membership;
+pub mod network;
 pub mod observe;
 mod paths;
 mod pins;
-pub mod quic;
 pub mod readers;
 pub mod replicas;
 pub mod requests;
@@ -73,7 +64,6 @@ mod timekeeping;
 pub mod transport;
 pub mod wakeups;
 pub mod wan_link;
-pub mod window;
 pub mod wire;
 
 use std::sync::{Arc, Weak};
@@ -104,7 +94,7 @@ pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
 pub use wire::origin_id_of;
 
 #[cfg(any(test, fuzzing))]
-pub(crate) use hop::fuzz as fuzz_wan_link;
+pub(crate) use network::hop::fuzz as fuzz_wan_link;
 
 /// A node as a member of its cluster. It composes its parts, and passes them what other nodes send.
 pub struct Cluster {

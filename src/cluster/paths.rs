@@ -1,6 +1,6 @@
 //! Publishes this node's links, and chooses the path to each peer of the site from the links of all nodes.
 //!
-//! [`link_state`](super::link_state) judges the links and computes the paths.
+//! [`link_state`](super::network::link_state) judges the links and computes the paths.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,15 +11,15 @@ use rumormq_gossip::probe::{MemberConnection, MemberConnectionKind, NetworkCondi
 use rumormq_gossip::{IncarnationId, MemberState, Node};
 
 use super::context::ClusterContext;
-use super::link_state::{
+use super::membership::{Link, Peer, RelayPath};
+use super::network::link_state::{
     FAST, LinkEntries, LinkMeasurements, LinkStateGraph, Path, PathDelay, PublishedLinkQuality,
     UNMEASURED_PATH_ROUND_TRIP, is_slow,
 };
-use super::membership::{Link, Peer, RelayPath};
+use super::network::window::SendClass;
 use super::sets::{LINK_STATE_SET, ReplicatedSets, SetReplication};
 use super::transport::ClusterTransport;
 use super::wakeups::BUSY_JOB_TICK_EVERY;
-use super::window::SendClass;
 use super::wire::origin_id_of;
 use super::wire::relay::RoutedHead;
 use crate::thin::CollectBTree;

@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::str::FromStr;
 
-use crate::cluster::addresses::MDNS_SEED;
+use crate::cluster::network::addresses::MDNS_SEED;
 
 /// `HOST:PORT`. HOST is a name or an address, and an IPv6 address is in brackets.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

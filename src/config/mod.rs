@@ -77,8 +77,8 @@ pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig, ResponseTopic,
     RewriteRule, ServerReference,
 };
-use crate::cluster::link::LinkTlsFiles;
-pub use crate::cluster::link_state::TransportChoice;
+use crate::cluster::network::link::LinkTlsFiles;
+pub use crate::cluster::network::link_state::TransportChoice;
 use crate::cluster::sites::DEFAULT_SITE;
 pub use crate::cluster::sites::WaitFor;
 pub use crate::edge::EdgeToken;

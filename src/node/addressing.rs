@@ -4,8 +4,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use rumormq_gossip::NodeName;
 
-use crate::cluster::addresses::{MDNS_SEED, OwnAddressSettings, listening_at};
-use crate::cluster::link::AdvertisedAddresses;
+use crate::cluster::network::addresses::{MDNS_SEED, OwnAddressSettings, listening_at};
+use crate::cluster::network::link::AdvertisedAddresses;
 use crate::config::{Config, ConfigError, advertised};
 use crate::machine::socket;
 

@@ -47,7 +47,7 @@ use crate::bridge::{BridgeSetupError, Bridges};
 use crate::broker::client::BrokerCloseReason;
 use crate::broker::{Broker, Limits, ProcessLoadSample};
 pub use crate::broker::{Published, Unpublished};
-use crate::cluster::link::{LinkTls, LinkTlsError};
+use crate::cluster::network::link::{LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::replicas::ReplicaScope;
 use crate::cluster::sites::{SiteConfig, SiteHandshakeSettings};

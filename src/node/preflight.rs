@@ -6,7 +6,7 @@ use super::StartError;
 use super::listeners::TlsByListener;
 use crate::bridge;
 use crate::broker::Broker;
-use crate::cluster::link::LinkTls;
+use crate::cluster::network::link::LinkTls;
 use crate::config::Config;
 use crate::config::{ConfigError, Origin};
 use crate::sink;

@@ -67,9 +67,10 @@ fn modules_use_only_modules_below_them() {
 }
 
 /// The subsystems that consist of parts, each with the type that composes these and the modules that may name it.
-const COMPOSED: [(&str, &str, &[&str]); 2] = [
+const COMPOSED: [(&str, &str, &[&str]); 3] = [
     ("broker", "Broker", &["host", "connection"]),
     ("cluster", "Cluster", &["lifecycle", "tick", "timekeeping", "connections"]),
+    ("cluster::network", "Network", &[]),
 ];
 
 /// A file of a subsystem, without its tests and comments.
@@ -144,9 +145,13 @@ fn no_folder_has_more_than_25_files() {
     assert!(counts.is_empty(), "{counts:?}");
 }
 
+fn folder_of(subsystem: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(subsystem.replace("::", "/"))
+}
+
 /// Returns the row of each module in the table at the top of a subsystem.
 fn rows_of(subsystem: &str) -> BTreeMap<String, usize> {
-    let text = fs::read_to_string(format!("{}/src/{subsystem}/mod.rs", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let text = fs::read_to_string(folder_of(subsystem).join("mod.rs")).unwrap();
     let cells = text.lines().filter_map(|line| line.strip_prefix("//! |")?.split('|').next());
     let named = cells
         .enumerate()
@@ -156,7 +161,7 @@ fn rows_of(subsystem: &str) -> BTreeMap<String, usize> {
 
 /// Returns the files of a subsystem, except for its own `mod.rs`.
 fn sources(subsystem: &str) -> Vec<Source> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(subsystem);
+    let root = folder_of(subsystem);
     let read = |path: PathBuf| {
         let within = path.strip_prefix(&root).unwrap().with_extension("");
         let module =
@@ -168,7 +173,7 @@ fn sources(subsystem: &str) -> Vec<Source> {
     };
     let mut sources: Vec<Source> = files(&root).into_iter().map(read).collect();
     sources.retain(|it| !it.module.is_empty() && !it.module.iter().any(|name| name == "tests"));
-    assert!(sources.len() > 50, "{subsystem} has {} files", sources.len());
+    assert!(sources.len() > 25, "{subsystem} has {} files", sources.len());
     sources
 }
 

@@ -1,6 +1,6 @@
 //! Links within a site and between sites on networks with delay, jitter, loss and a small MTU. Each test prints its figures.
 
-use rumormq::cluster::link_state::TransportChoice;
+use rumormq::cluster::network::link_state::TransportChoice;
 use rumormq::codec::packet::ProtocolVersion;
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;

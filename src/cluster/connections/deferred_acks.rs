@@ -20,7 +20,7 @@ pub(super) struct DeferredAcks {
     pub origin: IncarnationId,
     pub received: Received,
     pub floors: Arc<Mutex<StreamRetentionPins>>,
-    /// Whether the link's reader [holds acknowledgements back](crate::cluster::link::ForwardAckThrottle) for slow subscribers. The
+    /// Whether the link's reader [holds acknowledgements back](crate::cluster::stream::ForwardAckThrottle) for slow subscribers. The
     /// reader then sends the next one itself.
     pub is_held: AtomicBool,
 }

@@ -12,10 +12,11 @@ use tokio::time::timeout;
 
 use super::link;
 use crate::cluster::Cluster;
-use crate::cluster::link::{Accepts, LinkError, LinkHello, UnauthenticatedConnection};
-use crate::cluster::link_state::{FAST, LinkTransport, UNMEASURED_PATH_ROUND_TRIP};
+use crate::cluster::network::dialer::DialOutcome;
+use crate::cluster::network::link::{Accepts, LinkError, LinkHello, UnauthenticatedConnection};
+use crate::cluster::network::link_state::{FAST, LinkTransport, UNMEASURED_PATH_ROUND_TRIP};
 use crate::cluster::sites::SiteName;
-use crate::cluster::transport::{Dial, DialOutcome, DialPlan};
+use crate::cluster::transport::{Dial, DialPlan};
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{SimulatedFuture, socket, spawn_in};
 

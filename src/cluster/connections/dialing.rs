@@ -6,9 +6,10 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use super::dial_host::{dial_host, dial_missing, dial_node};
-use crate::cluster::addresses::MDNS_SEED;
-use crate::cluster::link_state::LinkTransport;
-use crate::cluster::transport::{DialOutcome, DialPlan, MemberDialTarget, NodeDialTarget, SEED_DIAL_STATUS};
+use crate::cluster::network::addresses::MDNS_SEED;
+use crate::cluster::network::dialer::{DialOutcome, NodeDialTarget, SEED_DIAL_STATUS};
+use crate::cluster::network::link_state::LinkTransport;
+use crate::cluster::transport::{DialPlan, MemberDialTarget};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::thin::{CollectBTree, SmallCodeSort};

@@ -13,9 +13,11 @@ use super::neighbourhood::LocalNetworkView;
 use super::observations::observe_members;
 use super::topology::follow_topology;
 use crate::cluster::Cluster;
-use crate::cluster::link::UnauthenticatedConnection;
-use crate::cluster::link_state::{PROBE_ROUND_TRIP_RESOLUTION, TransportChoice, UNMEASURED_PATH_ROUND_TRIP};
-use crate::cluster::quic::QuicEndpoint;
+use crate::cluster::network::link::UnauthenticatedConnection;
+use crate::cluster::network::link_state::{
+    PROBE_ROUND_TRIP_RESOLUTION, TransportChoice, UNMEASURED_PATH_ROUND_TRIP,
+};
+use crate::cluster::network::quic::QuicEndpoint;
 use crate::machine::socket::{DatagramSocket, SocketListener};
 use crate::machine::spawn;
 

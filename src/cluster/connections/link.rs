@@ -14,12 +14,12 @@ use super::link_reader::{LinkInput, LinkReader};
 use super::link_watch::watch;
 use super::link_writer::LinkWriter;
 use crate::cluster::Cluster;
-use crate::cluster::link::{
+use crate::cluster::membership::{Link, Peer};
+use crate::cluster::network::link::{
     Accepts, EstablishedStream, LinkError, LinkSecurityPreamble, UnauthenticatedConnection,
     exchange_preambles, handshake_after_preambles,
 };
-use crate::cluster::link_state::LinkTransport;
-use crate::cluster::membership::{Link, Peer};
+use crate::cluster::network::link_state::LinkTransport;
 use crate::cluster::observe::TcpWireMeter;
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{clock, spawn_in};

@@ -13,11 +13,11 @@ use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
 use crate::cluster::host::confirm_all;
-use crate::cluster::link::{
+use crate::cluster::membership::{Link, Peer, RelayedPeers};
+use crate::cluster::network::link::{
     EstablishedStream, Halves, LinkError, LinkHello, LinkPingState, SUPPORTED_PROTOCOLS, TransportHandle,
 };
-use crate::cluster::link_state::{FAST, LinkLivenessProof, LinkTransport, is_slow};
-use crate::cluster::membership::{Link, Peer, RelayedPeers};
+use crate::cluster::network::link_state::{FAST, LinkLivenessProof, LinkTransport, is_slow};
 use crate::cluster::observe::TcpWireMeter;
 use crate::cluster::stream::Received;
 use crate::cluster::wire::{kind, origin_id_of};

@@ -17,9 +17,11 @@ use super::link::RemoteEnd;
 use super::link_source::BACKGROUND_SETS;
 use super::routed::RoutedFrameHandlers;
 use crate::cluster::Cluster;
-use crate::cluster::hop::{HopDecoderOutput, HopRecordDecoder, SlowHopReader};
-use crate::cluster::link::{LinkError, ReadHalf, RecordOpener, decode_frame_body, decrypt_received_into};
 use crate::cluster::membership::{Link, Peer};
+use crate::cluster::network::hop::{HopDecoderOutput, HopRecordDecoder, SlowHopReader};
+use crate::cluster::network::link::{
+    LinkError, ReadHalf, RecordOpener, decode_frame_body, decrypt_received_into,
+};
 use crate::cluster::stream::Received;
 use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::frame::LinkFrame;

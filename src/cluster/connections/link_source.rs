@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{Message, SetId};
 
 use super::link::RemoteEnd;
-use crate::cluster::hop::{HopFrameRole, HopFrameSource, LinkWriteBatch};
-use crate::cluster::link::{LossProbeBudget, TailLossProbes};
 use crate::cluster::membership::Link;
+use crate::cluster::network::hop::{HopFrameRole, HopFrameSource, LinkWriteBatch};
+use crate::cluster::network::link::{LossProbeBudget, TailLossProbes};
 use crate::cluster::sets::{LINK_STATE_SET, RETAINED_SET, ReplicatedSets, SITE_LOCAL_RETAINED_SET};
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;

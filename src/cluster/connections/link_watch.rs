@@ -7,9 +7,9 @@ use rumormq_gossip::probe::NetworkConditions;
 
 use crate::backoff::Backoff;
 use crate::cluster::Cluster;
-use crate::cluster::link::{LinkError, PingVerdict};
-use crate::cluster::link_state::{FAST, LinkTransport, is_slow};
 use crate::cluster::membership::{Link, Peer};
+use crate::cluster::network::link::{LinkError, PingVerdict};
+use crate::cluster::network::link_state::{FAST, LinkTransport, is_slow};
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::kind;
 use crate::machine::clock;

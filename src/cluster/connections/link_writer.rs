@@ -1,6 +1,6 @@
 //! Writes a link. A fast one gets its frames as they are. A slow one gets them gathered, in
-//! [streams](crate::cluster::hop) that let urgent frames overtake, compressed, and when the
-//! [send window](crate::cluster::window) has room.
+//! [streams](crate::cluster::network::hop) that let urgent frames overtake, compressed, and when the
+//! [send window](crate::cluster::network::window) has room.
 
 use std::io;
 use std::sync::Arc;
@@ -15,15 +15,15 @@ use super::link::RemoteEnd;
 use super::link_source::{OutgoingFrameSource, WriteReplyExpectation};
 use crate::cluster::Cluster;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::hop::{
+use crate::cluster::membership::Link;
+use crate::cluster::network::hop::{
     BACKGROUND_STREAM_PROTOCOL, CompressionWindow, HopWrite, HopWriteLimits, HopWriteSize,
     LongFrameCongestionWindow, NON_URGENT_WRITE_BYTES_MAX, RelayedFrameDedupEncoder, SlowHopWriter,
 };
-use crate::cluster::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
-use crate::cluster::link_state::{LinkTransport, is_slow};
-use crate::cluster::membership::Link;
+use crate::cluster::network::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
+use crate::cluster::network::link_state::{LinkTransport, is_slow};
+use crate::cluster::network::window::{SendClass, SendDemand, SendGrant, SentPiece};
 use crate::cluster::wan_link::WanLink;
-use crate::cluster::window::{SendClass, SendDemand, SendGrant, SentPiece};
 use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};

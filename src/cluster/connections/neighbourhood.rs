@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, sleep_until};
 
 use crate::cluster::Cluster;
-use crate::cluster::addresses::{
+use crate::cluster::network::addresses::{
     MDNS_NODE_SERVICE_TYPE, MdnsNodeBeacon, MdnsSearch, listening_at, mqtt_service,
 };
 use crate::log_throttle::LogThrottle;

@@ -11,8 +11,8 @@ use rumormq_gossip::IncarnationId;
 
 use super::frame_handler::FrameHandler;
 use crate::cluster::Cluster;
-use crate::cluster::link::LinkError;
 use crate::cluster::membership::Link;
+use crate::cluster::network::link::LinkError;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{kind, origin_id_of};

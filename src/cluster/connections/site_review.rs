@@ -9,9 +9,9 @@ use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, St
 
 use super::dial_host::dial_site;
 use super::site_status::{BacklogRates, SITE_BACKLOG_MEASURE_EVERY};
-use crate::cluster::link::AdvertisedAddresses;
-use crate::cluster::link_state::PathDelay;
 use crate::cluster::membership::RelayPath;
+use crate::cluster::network::link::AdvertisedAddresses;
+use crate::cluster::network::link_state::PathDelay;
 use crate::cluster::sets::{REPLICATED_SET_SPECS, SITE_DIRECTORY_SET, SetReplication, crosses_wan_links};
 use crate::cluster::sites::{
     MULTI_SITE_MEMBERS_MAX, NodeSiteAndAddress, RemoteSiteMember, SiteDialTarget, SiteDialer, SiteDirectory,

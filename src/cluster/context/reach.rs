@@ -6,8 +6,8 @@ use std::time::Instant;
 use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
-use crate::cluster::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::membership::Peer;
+use crate::cluster::network::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::observe::BottleneckLink;
 use crate::cluster::wire::origin_id_of;
 use crate::router::PeerIndex;

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 
 use super::ClusterContext;
-use crate::cluster::link_state::{LinkStatus, PathStatus};
 use crate::cluster::membership::Link;
+use crate::cluster::network::link_state::{LinkStatus, PathStatus};
 use crate::cluster::wire::relay::RoutedHead;
 
 impl ClusterContext {

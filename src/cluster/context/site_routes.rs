@@ -10,7 +10,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::ClusterContext;
 use crate::backlog::BacklogSize;
-use crate::cluster::link_state::LinkQualityGauge;
+use crate::cluster::network::link_state::LinkQualityGauge;
 use crate::cluster::sites::{SiteName, SitePath};
 use crate::cluster::wan_link::{WanLink, WanLinkCounters};
 

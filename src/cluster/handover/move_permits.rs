@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::cluster::link_state::PathDelay;
+use crate::cluster::network::PathDelay;
 use crate::machine::clock;
 
 /// The most moves at a time.

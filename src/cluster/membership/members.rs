@@ -11,7 +11,7 @@ use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{IncarnationId, NodeName, Status};
 use tokio::sync::mpsc;
 
-use crate::cluster::link::{AdvertisedAddresses, LinkHello};
+use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{
     AWAITED_KEEPERS_KEY, BACKLOGS_FULL_KEY, BLOCKS_DECLINED_FOR_NODES_KEY, CLUSTER_FOUNDED_AT_KEY,
     DISKLESS_NODE_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, KEEPER_NAME_KEY, KNOWS_ALL_MEMBERS_KEY,
@@ -342,7 +342,7 @@ mod tests {
     use rumormq_gossip::{Incarnation, NodeName};
 
     use super::*;
-    use crate::cluster::link::SUPPORTED_PROTOCOLS;
+    use crate::cluster::network::link::SUPPORTED_PROTOCOLS;
 
     #[test]
     fn any_clock_of_a_peer_is_handled() {

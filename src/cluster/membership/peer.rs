@@ -26,7 +26,7 @@ use smallvec::SmallVec;
 use crate::backlog::{BacklogSize, LossReason, MessageRun};
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::link_state::LinkQualityGauge;
+use crate::cluster::network::link_state::LinkQualityGauge;
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::sites::WaitFor;
 use crate::cluster::stream::{

@@ -7,7 +7,7 @@ use tokio::sync::watch;
 
 use super::Replicas;
 use crate::cluster::handover::{DrainTarget, preferred_node};
-use crate::cluster::link_state::PathDelay;
+use crate::cluster::network::PathDelay;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
 use crate::cluster::wire::{FORMER_KEEPER_KEY, KEEPER_NAME_KEY, LAST_COMPLETE_REPLICA_KEY, WILLS_KEEPER_KEY};
 use crate::custody::saver::{KeeperPathState, ReplicaPiece};

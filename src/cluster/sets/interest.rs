@@ -41,7 +41,7 @@ pub const SITE_LOCAL_RETAINED_SET: SetId = SetId(7);
 /// The bit that marks a sequence number as one of a site-local set: `SITE_LOCAL_ROUTES_SET` or `SITE_LOCAL_RETAINED_SET`.
 pub const SITE_LOCAL_SEQUENCE_BIT: u64 = 1 << 63;
 
-/// Each node's links within its site; see [`link_state`](crate::cluster::link_state).
+/// Each node's links within its site; see [`link_state`](crate::cluster::network::link_state).
 pub const LINK_STATE_SET: SetId = SetId(8);
 
 /// The replicated sets of a cluster, in the order of their [`SetId`]s.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::ReplicatedSets;
-use crate::cluster::link::SUPPORTED_PROTOCOLS;
+use crate::cluster::network::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::wire::origin_id_of;
 use crate::custody::SessionStreamPosition;
 use crate::machine::clock;

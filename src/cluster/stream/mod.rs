@@ -3,7 +3,7 @@
 //! QoS 1 and 2 publishes run in a stream from this incarnation to each destination, which is identified by name. They
 //! are numbered without gaps, kept until the destination's sessions have them, and sent again on the next link.
 //! `outbound` is the sending end, `send_window` controls its speed, and `budget` limits the memory of all streams.
-//! `inbound` is the receiving end.
+//! `inbound` is the receiving end, and `ack_throttle` decides when it acknowledges delayed forwards.
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
 //! origin may forget all forwards up to the *released* position, the destination's [floor](crate::custody::StreamRetentionPins).
@@ -13,6 +13,7 @@
 //! For example, a publish of client `sensor` on `plant/temp` becomes forward 8 in the stream from node A to node B. The
 //! link breaks. On the next link B says that it has forward 7, and A sends forward 8 again.
 
+mod ack_throttle;
 mod budget;
 pub mod grace_period;
 mod inbound;
@@ -25,6 +26,7 @@ mod sieve;
 #[cfg(test)]
 mod tests;
 
+pub use ack_throttle::ForwardAckThrottle;
 pub use budget::ForwardBudget;
 pub use inbound::{ForwardSequenceVerdict, InboundPathId, InboundStreams, Received};
 pub use limits::ForwardLimits;

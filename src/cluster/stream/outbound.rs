@@ -15,7 +15,7 @@ use super::send_window::StreamSendWindow;
 use super::sieve::UnroutedForwardFilter;
 use crate::backlog::{BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, merge_entries_with_runs};
 use crate::cluster::host::Receipt;
-use crate::cluster::link_state::PathDelay;
+use crate::cluster::network::PathDelay;
 use crate::cluster::wire::forward::{ForwardPosition, ForwardTargetGroups, PublishNumberAndStamp};
 use crate::message::{JobLeaseId, Message};
 

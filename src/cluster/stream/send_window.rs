@@ -8,13 +8,13 @@
 
 use std::time::{Duration, Instant};
 
-use crate::cluster::link_state::PathDelay;
+use crate::cluster::network::PathDelay;
 
 /// The bytes that may be in flight on a new link.
 const INITIAL_SEND_WINDOW_BYTES: usize = 64 << 10;
 /// The smallest window. A link that takes long for so few bytes is slow.
 const SEND_WINDOW_BYTES_MIN: usize = 16 << 10;
-/// The smallest window while a WAN link is full. Within a site, the node's [window](crate::cluster::window) protects the network.
+/// The smallest window while a WAN link is full. Within a site, the node's [window](crate::cluster::network::window) protects the network.
 const CONGESTED_SEND_WINDOW_MIN: usize = 1 << 10;
 /// The queueing delay that streams aim at on a low-bandwidth WAN link. With less, the channel idles during
 /// retransmissions.

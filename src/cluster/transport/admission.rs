@@ -10,7 +10,7 @@ use super::ClusterTransport;
 use super::handshakes::Handshakes;
 use super::life::NameTaken;
 use super::refusal_log::{LinkConfigConflict, advice_for_link_refusal};
-use crate::cluster::link::LinkError;
+use crate::cluster::network::link::LinkError;
 use crate::machine::clock;
 
 impl ClusterTransport {

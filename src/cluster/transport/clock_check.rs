@@ -10,7 +10,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout_at;
 
 use super::ClusterTransport;
-use crate::cluster::link::probe_peer_hello;
+use crate::cluster::network::link::probe_peer_hello;
 use crate::cluster::time::CLOCK_VOTERS_MAX;
 use crate::machine::{clock, socket, spawn_in};
 use crate::thin::SmallCodeSort;

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Weak};
 
 use super::ClusterTransport;
-use crate::cluster::link::Halves;
+use crate::cluster::network::link::Halves;
 use crate::machine::SimulatedFuture;
 
 /// Serves new nodes that join with an invitation in place of the cookie.

@@ -1,4 +1,4 @@
-//! Keeps the [addresses](crate::cluster::addresses) of this node and of its members up to date.
+//! Keeps the [addresses](crate::cluster::network::addresses) of this node and of its members up to date.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
@@ -9,11 +9,11 @@ use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{Datagrams, Observation};
 
-use crate::cluster::addresses::{
+use crate::cluster::context::ClusterContext;
+use crate::cluster::network::addresses::{
     AddressBook, GossipAddressRedirects, GossipSocket, listening_at, read_addresses, write_addresses,
 };
-use crate::cluster::context::ClusterContext;
-use crate::cluster::link::{AdvertisedAddresses, LinkHello};
+use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{LISTEN_ADDRESSES_KEY, MEMBER_NAT_ADDRESSES_KEY};
 use crate::thin::CollectBTree;
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 
 use super::ClusterTransport;
-use crate::cluster::link::LinkHello;
+use crate::cluster::network::link::LinkHello;
 use crate::cluster::wire::MEMBER_NAT_ADDRESSES_KEY;
 use crate::store::MemberDiscoveryHints;
 use crate::thin::CollectBTree;

@@ -1,5 +1,5 @@
-//! This node's means to reach others: its secrets, its membership gossip, the members that it has met, and when to dial
-//! them.
+//! This node's means to reach others: its secrets, its membership gossip, the members that it has met, and which of
+//! them to dial.
 //!
 //! For example, node `b` starts with the seed `a`. It dials `a`, learns of `c` by gossip, and dials `c` too. It lets
 //! clients in once it has their routes, so the first publish to `news` reaches all subscribers.
@@ -8,7 +8,8 @@
 
 mod admission;
 mod clock_check;
-mod dialer;
+mod connect;
+mod dial_targets;
 mod handshakes;
 mod invited;
 mod life;
@@ -30,19 +31,19 @@ use rumormq_gossip::seal::ClusterKeys;
 use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::Notify;
 
-use crate::cluster::addresses::MDNS_SEED;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::link::LinkTls;
 use crate::cluster::membership::KnownPeers;
-use crate::cluster::quic::QuicEndpoint;
+use crate::cluster::network::addresses::MDNS_SEED;
+use crate::cluster::network::dialer::NodeDialer;
+use crate::cluster::network::link::LinkTls;
+use crate::cluster::network::quic::QuicEndpoint;
 use crate::cluster::sites::DEFAULT_SITE;
 use crate::machine::clock;
 use crate::store::KnownPeer;
 use crate::thin::CollectBTree;
 pub use clock_check::Downtime;
-use dialer::NodeDialer;
-pub use dialer::{Dial, DialOutcome, DialPlan, MemberDialTarget};
-pub(crate) use dialer::{NodeDialTarget, SEED_DIAL_STATUS};
+pub use connect::{Dial, DialPlan};
+pub use dial_targets::MemberDialTarget;
 pub use handshakes::Handshakes;
 pub use invited::InvitationHandler;
 pub use life::NameTaken;

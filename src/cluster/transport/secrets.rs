@@ -6,8 +6,8 @@ use std::sync::Arc;
 use rumormq_gossip::seal::ClusterKeys;
 
 use super::ClusterTransport;
-use crate::cluster::link::{LinkCredentials, LinkTls};
 use crate::cluster::membership::Link;
+use crate::cluster::network::link::{LinkCredentials, LinkTls};
 
 /// The error for new secrets that would turn the cookie or TLS on or off while the node runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

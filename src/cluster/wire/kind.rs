@@ -32,7 +32,7 @@ pub const FAR_GOSSIP: u8 = 23;
 pub const LETTER: u8 = 24;
 /// Confirms all `LETTER` frames below a number.
 pub const LETTER_ACK: u8 = 25;
-/// Routed frames, packed as [records](crate::cluster::hop). An empty body resets the decoder.
+/// Routed frames, packed as [records](crate::cluster::network::hop). An empty body resets the decoder.
 pub const RECORDS: u8 = 32;
 /// A request with rows for a sink. [`ANSWER`] answers it. May be skipped.
 pub const CALL: u8 = 29;
@@ -44,7 +44,7 @@ pub const ANSWER: u8 = 31;
 pub const REBALANCE: u8 = 33;
 /// A message of the membership protocol.
 pub const MEMBERSHIP: u8 = 34;
-/// A piece of the chunked [streams](crate::cluster::hop) of a slow link. An empty body resets the decoder.
+/// A piece of the chunked [streams](crate::cluster::network::hop) of a slow link. An empty body resets the decoder.
 pub const CHUNKS: u8 = 35;
 /// Asks the end that has dialled to dial again with QUIC.
 pub const WANT_QUIC: u8 = 36;

@@ -7,7 +7,7 @@ use rumormq_gossip::seal::ClusterKeys;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::admin::view::ReloadAnswer;
-use crate::cluster::link::{LinkTls, LinkTlsError};
+use crate::cluster::network::link::{LinkTls, LinkTlsError};
 use crate::config::{Change, Config, ConfigError, Origin};
 use crate::machine::spawn_blocking;
 use crate::node::listeners::{ReadTls, TlsByListener};

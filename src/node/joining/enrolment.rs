@@ -14,7 +14,7 @@ use super::exchange::{JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
 use super::redemption::{InvitationRedeemError, redeem};
 use crate::access::token_text::{digest, new_secret};
-use crate::cluster::addresses::MDNS_SEED;
+use crate::cluster::network::addresses::MDNS_SEED;
 use crate::config::{Config, ConfigError, Origin};
 use crate::node::blocking::blocking;
 use crate::node::{StartError, identity_file};

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::invitation::{INVITATION_ID_LEN, Invitation};
-use crate::cluster::link::{
+use crate::cluster::network::link::{
     Halves, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, SecureChannel,
     respond_to_noise_handshake,
 };

@@ -18,7 +18,7 @@ use crate::access::token_text::digest;
 use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, NewInvitationView};
 use crate::broker::{Broker, InvitationRecord};
 use crate::cluster::Cluster;
-use crate::cluster::link::Halves;
+use crate::cluster::network::link::Halves;
 use crate::cluster::requests::NoResponseReason;
 use crate::cluster::transport::InvitationHandler;
 use crate::expiring_map::{ExpiringMap, WhenFull};

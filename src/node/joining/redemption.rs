@@ -9,7 +9,7 @@ use futures_util::stream::FuturesUnordered;
 use super::exchange::{JoinAnswer, JoinChannel, JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
 use crate::backoff::Backoff;
-use crate::cluster::link::UnauthenticatedConnection;
+use crate::cluster::network::link::UnauthenticatedConnection;
 use crate::log_throttle::LogThrottle;
 use crate::machine::{clock, socket};
 

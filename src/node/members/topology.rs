@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{MemberState, NodeName};
 
 use crate::admin::view::{BottleneckView, LinkView, PathView};
-use crate::cluster::link_state::PathStatus;
+use crate::cluster::network::link_state::PathStatus;
 use crate::cluster::wire::TrafficPurpose;
 use crate::cluster::{Cluster, ClusterStatus};
 use crate::thin::{CollectBTree, SmallCodeSort};

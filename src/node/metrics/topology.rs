@@ -2,7 +2,7 @@
 
 use super::page::MetricsPage;
 use crate::admin::view::LinkView;
-use crate::cluster::window::SharedSendWindow;
+use crate::cluster::network::window::SharedSendWindow;
 use crate::node::members::topology::MemberPaths;
 
 impl MetricsPage {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::link::{
+use rumormq::cluster::network::link::{
     AdvertisedAddresses, EstablishedStream, LinkCredentials, LinkHello, SUPPORTED_PROTOCOLS, shake_hands,
 };
 use rumormq_gossip::{Digest, Incarnation, IncarnationId, NodeName};

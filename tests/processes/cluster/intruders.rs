@@ -4,7 +4,7 @@ use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
-use rumormq::cluster::link::{
+use rumormq::cluster::network::link::{
     AdvertisedAddresses, LinkHello, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator,
     SUPPORTED_PROTOCOLS, SecureChannel, prologue,
 };

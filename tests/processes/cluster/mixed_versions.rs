@@ -10,11 +10,11 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
-use rumormq::cluster::hop::{HopDecoderOutput, SlowHopReader};
-use rumormq::cluster::link::{
+use rumormq::cluster::network::hop::{HopDecoderOutput, SlowHopReader};
+use rumormq::cluster::network::link::{
     AdvertisedAddresses, LinkError, LinkHello, LinkSecurityPreamble, ProtocolRange, SUPPORTED_PROTOCOLS,
 };
-use rumormq::cluster::link_state::FAST;
+use rumormq::cluster::network::link_state::FAST;
 use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use rumormq::cluster::link::{
+use rumormq::cluster::network::link::{
     AdvertisedAddresses, EstablishedStream, HandshakeError, LinkCredentials, LinkHello, LinkTls,
     LinkTlsFiles, SUPPORTED_PROTOCOLS, shake_hands,
 };
@@ -343,7 +343,7 @@ fn a_node_with_a_revoked_certificate_loses_its_links() {
 #[test]
 #[ignore = "slow"]
 fn p7_bounded_nonsense_in_place_of_tls() {
-    use rumormq::cluster::link::LinkSecurityPreamble;
+    use rumormq::cluster::network::link::LinkSecurityPreamble;
     use std::io::{Read, Write};
     let authority = Authority::new();
     let identity = authority.node("n", &["127.0.0.1"], None);

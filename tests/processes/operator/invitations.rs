@@ -7,7 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
 use rumormq::access::token_text;
-use rumormq::cluster::link::{LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN};
+use rumormq::cluster::network::link::{LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN};
 use rumormq::codec::packet::Connect;
 use support::client::{Client, Q1, connect, lasting, options, publish, tcp};
 use support::directory::Directory;

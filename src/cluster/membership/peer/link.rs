@@ -10,11 +10,11 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::Notify;
 
 use super::Peer;
-use crate::cluster::hop::HopQueue;
-use crate::cluster::link::{LinkPingState, TransportRoundTrip};
-use crate::cluster::link_state::{LinkLivenessProof, LinkTransport};
+use crate::cluster::network::hop::HopQueue;
+use crate::cluster::network::link::{LinkPingState, TransportRoundTrip};
+use crate::cluster::network::link_state::{LinkLivenessProof, LinkTransport};
+use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters, TcpWireMeter};
-use crate::cluster::window::SharedSendWindow;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::machine::socket::PacketCount;
 use crate::pki::revocation::CertificateId;

@@ -14,7 +14,7 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use super::link::Link;
 use super::{Peer, PeerState};
 use crate::cluster::host::confirm_all;
-use crate::cluster::link_state::{PathDelay, PathStatus};
+use crate::cluster::network::link_state::{PathDelay, PathStatus};
 use crate::cluster::sites::SiteStreamPacer;
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;

@@ -33,7 +33,7 @@ use rumormq_gossip::chitchat::Datagrams;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
-use crate::cluster::link_state::UNMEASURED_PATH_ROUND_TRIP;
+use crate::cluster::network::link_state::UNMEASURED_PATH_ROUND_TRIP;
 use crate::cluster::wakeups::wait_while;
 use crate::machine::socket::{DatagramSocket, PacketCount, SentPackets};
 use crate::machine::{clock, spawn};

@@ -5,7 +5,7 @@
 //! ```
 //! `hello`, `preamble` and `secure` do no I/O. Whatever bytes a peer sends, they do not panic, and
 //! they allocate no more than a stated limit. They know HELLO, but not the content of other frames. `handshake`
-//! runs them on a stream; `held` decides when to acknowledge delayed forwards. `tls` is an alternative to the records of
+//! runs them on a stream. `tls` is an alternative to the records of
 //! `secure`, and `identity` reads the names in its certificates.
 //!
 //! For example, node A dials node B. Both prove that they have the cookie, and B's HELLO says that it has A's messages
@@ -17,7 +17,6 @@
 mod connection;
 mod error;
 mod handshake;
-mod held;
 mod hello;
 mod identity;
 mod loss_probes;
@@ -32,7 +31,6 @@ pub use handshake::{
     Accepts, EstablishedStream, HandshakeError, LinkCredentials, decrypt_received_into, exchange_preambles,
     handshake_after_preambles, probe_peer_hello, shake_hands,
 };
-pub use held::ForwardAckThrottle;
 pub use hello::{AdvertisedAddresses, LinkHello, ProtocolRange, SUPPORTED_PROTOCOLS};
 pub use loss_probes::{LossProbeBudget, TailLossProbes};
 pub use pings::{LinkPingState, PingVerdict};

@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use crate::cluster::link_state::LinkLivenessProof;
+use crate::cluster::network::link_state::LinkLivenessProof;
 
 /// The lowest and highest limit on the unconfirmed bytes of long frames. A link starts with the lowest.
 const LONG_FRAME_WINDOW_BYTES_RANGE: (usize, usize) = (8 << 10, 8 << 20);

@@ -10,7 +10,7 @@ use super::{
     HopDecoderOutput, HopFrameRole, HopFrameSource, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize,
     SlowHopReader, SlowHopWriter,
 };
-use crate::cluster::link::MalformedWanFrame;
+use crate::cluster::network::link::MalformedWanFrame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
 

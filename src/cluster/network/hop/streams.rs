@@ -11,8 +11,8 @@ use super::background::BackgroundStream;
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::queue::{HopQueue, QueuedFrame};
 use super::records::{HopDecoderOutput, HopRecordDecoder, HopRecordEncoder, WanControl};
-use crate::cluster::link::MalformedWanFrame;
-use crate::cluster::window::{SendClass, SendGrant};
+use crate::cluster::network::link::MalformedWanFrame;
+use crate::cluster::network::window::{SendClass, SendGrant};
 use crate::cluster::wire::BytesByPurpose;
 
 /// The lowest and highest limit on the bytes that one write takes from a non-urgent stream. Small writes matter because

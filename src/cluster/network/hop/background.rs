@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::queue::QueuedFrame;
 use super::records::HopRecordEncoder;
-use crate::cluster::window::PACKET_PAYLOAD_BYTES;
+use crate::cluster::network::window::PACKET_PAYLOAD_BYTES;
 
 /// The first link protocol that has the background stream.
 pub const BACKGROUND_STREAM_PROTOCOL: u16 = 9;
@@ -15,7 +15,7 @@ const BACKGROUND_BYTES_MAX: usize = 4 << 20;
 /// The first bytes of a transfer, which need no grant. They tell the peer not to ask for the same data.
 const ANNOUNCING_BYTES: usize = 16;
 
-/// The frames that wait for room in the node's [window](crate::cluster::window).
+/// The frames that wait for room in the node's [window](crate::cluster::network::window).
 #[derive(Default)]
 pub struct BackgroundStream {
     /// Whether a transfer may begin.

@@ -9,7 +9,7 @@ use quinn::{Connection, SendStream};
 use tokio::io::AsyncWrite;
 
 use super::settings::AUTHENTICATED_RECEIVE_WINDOW;
-use crate::cluster::link_state::FAST;
+use crate::cluster::network::link_state::FAST;
 
 /// The bytes that the send buffer holds beyond its multiple of the congestion window. A slow path gets an eighth.
 const SEND_BUFFER_EXTRA_BYTES: u64 = 32 << 10;

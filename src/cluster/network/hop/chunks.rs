@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use zstd::stream::raw::{CParameter, DParameter, Decoder, Operation};
 use zstd::stream::write::Encoder;
 
-use crate::cluster::link::MalformedWanFrame;
+use crate::cluster::network::link::MalformedWanFrame;
 
 /// The zstd compression level.
 const LINK_ZSTD_LEVEL: i32 = 3;

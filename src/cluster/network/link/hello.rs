@@ -11,8 +11,8 @@ use std::net::SocketAddr;
 use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::addresses::NODE_ADDRESSES_PER_SOURCE_MAX;
-use crate::cluster::link_state::TransportChoice;
+use crate::cluster::network::addresses::NODE_ADDRESSES_PER_SOURCE_MAX;
+use crate::cluster::network::link_state::TransportChoice;
 use crate::cluster::sites::SiteHandshakeSettings;
 use crate::cluster::time::{ClockReading, ClockState};
 

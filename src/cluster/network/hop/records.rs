@@ -9,7 +9,7 @@ use bytes::Bytes;
 use rumormq_gossip::Message;
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::link::MalformedWanFrame;
+use crate::cluster::network::link::MalformedWanFrame;
 use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};

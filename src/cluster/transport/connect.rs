@@ -9,14 +9,13 @@ use prometheus::IntCounter;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::cluster::link::UnauthenticatedConnection;
-use crate::cluster::link_state::{LinkTransport, TransportChoice, UNMEASURED_PATH_ROUND_TRIP};
+use crate::cluster::network::dialer::DIAL_CONNECT_TIMEOUT;
+use crate::cluster::network::link::UnauthenticatedConnection;
+use crate::cluster::network::link_state::{LinkTransport, TransportChoice, UNMEASURED_PATH_ROUND_TRIP};
 use crate::cluster::transport::ClusterTransport;
 use crate::machine::socket::{self, SocketStream};
 use crate::machine::spawn_in;
 
-/// Longest time for a connection to open.
-pub const DIAL_CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
 /// The number of round trips that are added to the timeout `DIAL_CONNECT_TIMEOUT`.
 const CONNECT_TIMEOUT_ROUND_TRIPS: u32 = 8;
 /// The system repeats a lost SYN after a second, and then after two more. Therefore another connection is started at

@@ -41,7 +41,7 @@ pub use streams::{
 /// Fuzzes the decoders with `data` as the bytes received from a peer.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
-    let ignore = |_: HopDecoderOutput<'_>| Ok::<_, crate::cluster::link::MalformedWanFrame>(());
+    let ignore = |_: HopDecoderOutput<'_>| Ok::<_, crate::cluster::network::link::MalformedWanFrame>(());
     let _ = HopRecordDecoder::default().read(&mut data.to_vec(), ignore);
     for is_compressed in [false, true] {
         let _ = SlowHopReader::new(is_compressed).map(|mut reader| reader.read(&mut &*data, ignore));

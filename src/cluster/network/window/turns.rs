@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
 use super::size::{PACKET_PAYLOAD_BYTES, WINDOW_BYTES_MAX, WindowSize};
-use crate::cluster::link_state::FAST;
+use crate::cluster::network::link_state::FAST;
 
 const PIECE_BYTES_MAX: usize = 56 * PACKET_PAYLOAD_BYTES;
 /// The bytes of the headers of a write and of its acknowledgement.

@@ -19,7 +19,7 @@ use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
 
 use super::congestion::LossTolerantCubicFactory;
 use super::port::QUIC_CONNECTION_ID_PREFIX;
-use crate::cluster::link_state::FAST;
+use crate::cluster::network::link_state::FAST;
 use crate::machine::clock;
 use crate::pki::tls_cryptography;
 

@@ -5,8 +5,8 @@ use std::time::Duration;
 use tokio::io::{Join, join};
 
 use super::tls::{ReadHalf, WriteHalf};
-use crate::cluster::link_state::LinkTransport;
-use crate::cluster::quic::{QuicConnection, QuicStream};
+use crate::cluster::network::link_state::LinkTransport;
+use crate::cluster::network::quic::{QuicConnection, QuicStream};
 use crate::machine::socket::{PacketCount, SocketControl, SocketStream};
 
 /// The two directions of a connection as one stream.

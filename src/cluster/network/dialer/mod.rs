@@ -1,0 +1,161 @@
+//! Decides when to dial each seed and member. On a slow network, it spaces the attempts out.
+
+mod attempts;
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
+
+use crate::machine::clock;
+use attempts::DialAttempts;
+pub use attempts::{DialTargetStatus, DialUrgency};
+
+/// Longest time for a connection to open.
+pub const DIAL_CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
+/// Attempts to dial are not spaced out if the network's pause for background traffic is shorter than this.
+const DIAL_PACING_THRESHOLD: Duration = Duration::from_millis(20);
+
+/// The result of an attempt to dial a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DialOutcome {
+    /// The attempt led to a link, which has ended or was not needed any more.
+    Linked,
+    /// The address belongs to this node itself.
+    Itself,
+    /// The attempt failed for this reason.
+    Failed(String),
+}
+
+/// The nodes to dial, and when to try again. Limited by the number of seeds and members.
+#[derive(Debug)]
+pub struct NodeDialer {
+    targets: Mutex<BTreeMap<NodeDialTarget, DialAttempts>>,
+    /// The result of the last attempt at each seed. It has its own lock, and no other lock is taken while that is held.
+    outcomes: Mutex<BTreeMap<String, DialOutcome>>,
+    /// The least time between two attempts at members, and the time of the last one. No other lock is taken while this
+    /// is held.
+    pace: Mutex<(Duration, Option<Instant>)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum NodeDialTarget {
+    Seed(String),
+    Member(NodeName),
+}
+
+/// How seeds are dialled: at once, whatever is known about them.
+pub(crate) const SEED_DIAL_STATUS: DialTargetStatus =
+    DialTargetStatus { urgency: DialUrgency::Seed, heard: false, held: false, courtesy: Duration::ZERO };
+
+impl NodeDialer {
+    /// Creates a dialer that has not dialled any node yet.
+    pub fn new(seeds: &[String]) -> NodeDialer {
+        let now = clock::now();
+        let targets = seeds
+            .iter()
+            .map(|seed| (NodeDialTarget::Seed(seed.clone()), DialAttempts::new(SEED_DIAL_STATUS, now)));
+        NodeDialer {
+            targets: Mutex::new(targets.collect()),
+            outcomes: Mutex::default(),
+            pace: Mutex::default(),
+        }
+    }
+
+    /// Returns whether there is no other node to wait for: there are no seeds, or all of them are this node.
+    pub fn is_alone(&self) -> bool {
+        let targets = self.targets.lock();
+        targets.iter().all(|(target, attempts)| {
+            matches!(target, NodeDialTarget::Member(_)) || attempts.has_dialled_self()
+        })
+    }
+
+    /// Returns the reason why there is no link to a seed, as text.
+    pub fn reason(&self, seed: &str) -> String {
+        match self.outcomes.lock().get(seed) {
+            Some(DialOutcome::Itself) => "this is the node itself".to_owned(),
+            Some(DialOutcome::Failed(reason)) => reason.clone(),
+            Some(DialOutcome::Linked) => "the link was closed again".to_owned(),
+            None => "no answer yet".to_owned(),
+        }
+    }
+
+    /// Records the start of an attempt to dial `target`, and returns the number of earlier attempts. Returns `None` if
+    /// no attempt is due.
+    pub(crate) fn begin(
+        &self,
+        target: &NodeDialTarget,
+        status: DialTargetStatus,
+        now: Instant,
+    ) -> Option<usize> {
+        let mut targets = self.targets.lock();
+        let attempts = targets.entry(target.clone()).or_insert_with(|| DialAttempts::new(status, now));
+        let (pause, last) = &mut *self.pace.lock();
+        attempts.pause = *pause;
+        match target {
+            NodeDialTarget::Seed(_) => attempts.begin(status, DIAL_CONNECT_TIMEOUT, now),
+            NodeDialTarget::Member(_) if last.is_some_and(|at| now < at + *pause) => None,
+            NodeDialTarget::Member(_) => {
+                attempts.begin(status, DIAL_CONNECT_TIMEOUT, now).inspect(|_| *last = Some(now))
+            }
+        }
+    }
+
+    /// Sets the least time between attempts to dial members, from the network's `pause` for background traffic. It is
+    /// zero on a fast network.
+    pub(crate) fn set_pause(&self, pause: Duration) {
+        self.pace.lock().0 = 2 * pause.saturating_sub(DIAL_PACING_THRESHOLD);
+    }
+
+    /// Returns the next time at which an attempt may become due.
+    pub(crate) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let (pause, last) = *self.pace.lock();
+        self.targets
+            .lock()
+            .values()
+            .map(DialAttempts::due)
+            .chain(last.map(|at| at + pause))
+            .filter(|at| *at > now)
+            .min()
+    }
+
+    /// Returns whether a member is being dialled.
+    pub(crate) fn is_dialling_member(&self, name: &NodeName) -> bool {
+        self.targets.lock().contains_key(&NodeDialTarget::Member(name.clone()))
+    }
+
+    /// Returns how many attempts at a member have failed in a row.
+    pub(crate) fn failures(&self, name: &NodeName) -> u32 {
+        self.targets.lock().get(&NodeDialTarget::Member(name.clone())).map_or(0, DialAttempts::failures)
+    }
+
+    pub(crate) fn end(&self, target: &NodeDialTarget, lasted: Duration, itself: bool) {
+        let random = f64::from(getrandom::u32().unwrap_or(u32::MAX / 2)) / f64::from(u32::MAX);
+        if let Some(attempts) = self.targets.lock().get_mut(target) {
+            attempts.end(lasted, itself, 0.75 + random / 2.0, clock::now());
+        }
+    }
+
+    /// Stops trying seeds that are not in this list any more.
+    pub(crate) fn retain_seeds(&self, seeds: &[String]) {
+        self.outcomes.lock().retain(|seed, _| seeds.contains(seed));
+        self.targets.lock().retain(|target, attempts| match target {
+            NodeDialTarget::Seed(seed) => attempts.is_running() || seeds.contains(seed),
+            NodeDialTarget::Member(_) => true,
+        });
+    }
+
+    /// Forgets members that do not need to be dialled. If they need it again later, their attempts start from zero.
+    pub(crate) fn forget(&self, keep: impl Fn(&NodeName) -> bool) {
+        self.targets.lock().retain(|target, attempts| match target {
+            NodeDialTarget::Seed(_) => true,
+            NodeDialTarget::Member(name) => attempts.is_running() || keep(name),
+        });
+    }
+
+    /// Notes how the last attempt for a seed has ended.
+    pub fn note_outcome(&self, seed: String, outcome: DialOutcome) {
+        self.outcomes.lock().insert(seed, outcome);
+    }
+}
