@@ -14,7 +14,6 @@ use tokio::time::timeout;
 
 use super::frame_handler::FrameHandler;
 use super::link::RemoteEnd;
-use super::link_source::BACKGROUND_SETS;
 use super::routed::RoutedFrameHandlers;
 use crate::cluster::Cluster;
 use crate::cluster::membership::{Link, Peer};
@@ -25,6 +24,7 @@ use crate::cluster::network::link::{
 use crate::cluster::stream::Received;
 use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::frame::LinkFrame;
+use crate::cluster::wire::gossip::RETAINED_SETS;
 use crate::cluster::wire::kind;
 use crate::machine::clock;
 
@@ -141,7 +141,7 @@ impl<'a> LinkReader<'a> {
     fn report_background(&self, now: Instant) {
         let awaits = self.streams.as_ref().is_some_and(|it| it.awaits_background());
         if self.link.awaits_background.swap(awaits, Ordering::Relaxed) != awaits {
-            let (peer, sets) = (&self.link.incarnation_id, if awaits { &BACKGROUND_SETS[..] } else { &[] });
+            let (peer, sets) = (&self.link.incarnation_id, if awaits { &RETAINED_SETS[..] } else { &[] });
             self.cluster.sets.with_replication(now, |it| {
                 // A link that was replaced must not hold back the requests on its successor.
                 if self.cluster.context.peers.link_to(&peer.name).is_some_and(|it| it.id == self.link.id) {

@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Message, SetId};
+use rumormq_gossip::Message;
 
 use super::link::RemoteEnd;
 use crate::cluster::membership::Link;
 use crate::cluster::network::hop::{HopFrameRole, HopFrameSource, LinkWriteBatch};
 use crate::cluster::network::link::{LossProbeBudget, TailLossProbes};
-use crate::cluster::sets::{LINK_STATE_SET, RETAINED_SET, ReplicatedSets, SITE_LOCAL_RETAINED_SET};
+use crate::cluster::sets::{LINK_STATE_SET, ReplicatedSets};
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::frame::LinkFrame;
+use crate::cluster::wire::gossip::{ACK, DELTA, PULL};
 use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
 
@@ -19,12 +20,6 @@ use crate::cluster::wire::relay::RoutedHead;
 const LINK_QUEUE_DIRECT_BYTES_MAX: usize = 4 << 20;
 /// A longer message of the membership is no probe or answer, and can wait for room in the send window.
 const PROBE_BYTES_MAX: usize = 64;
-/// The sets whose long deltas travel in the background.
-pub const BACKGROUND_SETS: [SetId; 2] = [RETAINED_SET, SITE_LOCAL_RETAINED_SET];
-/// The first byte of a gossip frame's body, for a delta, an acknowledgement and a request. The second byte is the set.
-const DELTA: u8 = 0;
-const ACK: u8 = 1;
-const PULL: u8 = 2;
 
 /// The source of the frames on one link.
 pub struct OutgoingFrameSource {
@@ -161,9 +156,6 @@ impl HopFrameSource for OutgoingFrameSource {
     fn role_of(&self, bytes: &[u8]) -> HopFrameRole {
         let frame = LinkFrame::parse(bytes).ok().flatten().map(|(frame, _)| (frame.kind, frame.body));
         match frame {
-            Some((kind::GOSSIP, [DELTA, set, ..])) if BACKGROUND_SETS.contains(&SetId(*set)) => {
-                HopFrameRole::Transfer
-            }
             Some((kind::POSITION, _)) => HopFrameRole::Answer,
             // The offer of a session must arrive before the acknowledgement of the claim on it.
             Some((kind::GOSSIP, [ACK, ..])) => HopFrameRole::OrderedAnswer,

@@ -10,6 +10,7 @@ use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
 use rumormq_gossip::{Element, Node, Orphans, SetId, SetSpec};
 
+use crate::cluster::wire::gossip::RETAINED_SETS;
 use crate::router::GroupMemberCount;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
@@ -22,7 +23,7 @@ pub const ROUTES_SET: SetId = SetId(0);
 pub const SESSION_CLAIMS_SET: SetId = SetId(1);
 
 /// Retained messages by topic. They stay when the node that wrote them is gone.
-pub const RETAINED_SET: SetId = SetId(2);
+pub const RETAINED_SET: SetId = RETAINED_SETS[0];
 
 /// The owners of exclusive subscriptions. Keys are filters, and values are client identifiers. If a node is gone, its
 /// claims are dropped. The set also has the [connections of users](super::user_connections) with a limit.
@@ -37,7 +38,7 @@ pub const SITE_DIRECTORY_SET: SetId = SetId(5);
 /// Like [`ROUTES_SET`], for topics that stay within their site.
 pub const SITE_LOCAL_ROUTES_SET: SetId = SetId(6);
 /// Like [`RETAINED_SET`], for topics that stay within their site.
-pub const SITE_LOCAL_RETAINED_SET: SetId = SetId(7);
+pub const SITE_LOCAL_RETAINED_SET: SetId = RETAINED_SETS[1];
 /// The bit that marks a sequence number as one of a site-local set: `SITE_LOCAL_ROUTES_SET` or `SITE_LOCAL_RETAINED_SET`.
 pub const SITE_LOCAL_SEQUENCE_BIT: u64 = 1 << 63;
 

@@ -7,6 +7,7 @@ mod announced;
 pub mod custody;
 pub mod forward;
 pub mod frame;
+pub mod gossip;
 pub mod handover;
 pub mod held;
 pub mod kind;

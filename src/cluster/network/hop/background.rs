@@ -7,10 +7,12 @@ use bytes::Bytes;
 use super::queue::QueuedFrame;
 use super::records::HopRecordEncoder;
 use crate::cluster::network::window::PACKET_PAYLOAD_BYTES;
+use crate::cluster::wire::frame::LinkFrame;
+use crate::cluster::wire::gossip::is_retained_delta;
 
 /// The first link protocol that has the background stream.
 pub const BACKGROUND_STREAM_PROTOCOL: u16 = 9;
-/// With this many waiting bytes, further frames stay urgent, so that the socket holds their sender back.
+/// With this many waiting bytes, further frames travel with the publishes, whose queue holds their sender back.
 const BACKGROUND_BYTES_MAX: usize = 4 << 20;
 /// The first bytes of a transfer, which need no grant. They tell the peer not to ask for the same data.
 const ANNOUNCING_BYTES: usize = 16;
@@ -30,9 +32,13 @@ pub struct BackgroundStream {
 }
 
 impl BackgroundStream {
-    /// Takes a frame if it is long or follows a long one, and returns whether it did. A long frame that waits already is not
-    /// sent twice.
+    /// Takes a change of retained messages if it is long or follows a long one, and returns whether it did. A long frame that
+    /// waits already is not sent twice.
     pub(super) fn offer(&mut self, QueuedFrame { head, frame, .. }: &QueuedFrame) -> bool {
+        if !head.is_direct() || !matches!(LinkFrame::parse(frame), Ok(Some((it, _))) if is_retained_delta(it))
+        {
+            return false;
+        }
         let (waiting, is_long) = (self.encoder.out.len(), frame.len() > PACKET_PAYLOAD_BYTES);
         if is_long && self.long_frames.iter().any(|(other, _)| other == frame) {
             return true;

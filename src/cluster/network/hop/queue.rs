@@ -9,6 +9,7 @@ use bytes::Bytes;
 
 use super::records::WanControl;
 use crate::cluster::wire::frame::LinkFrame;
+use crate::cluster::wire::gossip::is_retained_delta;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{kind, origin_id_of};
 
@@ -69,6 +70,8 @@ struct OriginQueue {
 impl FrameSchedulingClass {
     fn of(frame: LinkFrame<'_>, is_direct: bool) -> FrameSchedulingClass {
         match frame.kind {
+            // A new subscriber would otherwise get a retained message, and then older publishes of its topic.
+            kind::GOSSIP if is_direct && is_retained_delta(frame) => FrameSchedulingClass::Stream,
             // `LETTER` shares the class of `GOSSIP` to keep their order: the offer of a session must arrive before the
             // acknowledgement of the claim on it.
             kind::PING | kind::PONG | kind::GOSSIP | kind::LETTER | kind::WANT_QUIC if is_direct => {

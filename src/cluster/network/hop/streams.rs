@@ -21,6 +21,8 @@ const NON_URGENT_WRITE_BYTES_MIN: usize = 2 << 10;
 pub const NON_URGENT_WRITE_BYTES_MAX: usize = 64 << 10;
 /// A stream counts as sending a long frame if its unsent bytes exceed both this number and two writes.
 const LONG_FRAME_THRESHOLD_BYTES: usize = 16 << 10;
+/// With this many waiting bytes, urgent frames need no room in the window, so that the socket holds their sender back.
+const CONTROL_BYTES_MAX: usize = 4 << 20;
 /// If a write takes longer than this, the next one is smaller.
 const HOP_WRITE_TARGET_DURATION: Duration = Duration::from_millis(100);
 
@@ -49,8 +51,6 @@ pub enum HopFrameRole {
     /// A frame that the peer neither waits for nor answers.
     News,
     Question,
-    /// A question that all other frames may overtake. It is enough to send one of two equal ones.
-    Transfer,
 }
 
 /// Builds the writes for a slow hop. It splits long frames, so that urgent frames can overtake them.
@@ -68,6 +68,7 @@ pub struct SlowHopWriter {
     was_full: bool,
     /// The urgent frames that wait for room, each with whether it is a question.
     control: Vec<(QueuedFrame, bool)>,
+    control_bytes: usize,
     /// The counters of the next write.
     next: HopWrite,
     /// The bytes of publishes that go before the next non-urgent message of the replicated sets, so that both share the
@@ -157,6 +158,7 @@ impl SlowHopWriter {
             part: NON_URGENT_WRITE_BYTES_MIN,
             was_full: false,
             control: Vec::new(),
+            control_bytes: 0,
             next: HopWrite::default(),
             frames_owed: 0,
             started,
@@ -223,13 +225,10 @@ impl SlowHopWriter {
 
     /// Returns the next write.
     pub fn poll_write(&mut self, limits: HopWriteLimits) -> io::Result<HopWrite> {
-        let mut write = std::mem::take(&mut self.next);
-        for (queued, is_question) in
-            if limits.control { std::mem::take(&mut self.control) } else { Vec::new() }
-        {
-            write.plain += append_queued_frame(&mut self.urgent, &queued);
-            (write.takes_room, write.has_question) = (true, write.has_question || is_question);
+        if limits.control {
+            self.release_control();
         }
+        let mut write = std::mem::take(&mut self.next);
         self.was_full = [(&self.others, limits.others), (&self.forwards, limits.forwards)]
             .iter()
             .any(|(stream, most)| stream.out.len() >= self.part.min(most.saturating_add(1)));
@@ -278,6 +277,7 @@ impl SlowHopWriter {
             }
             let next = queue.lock().pop(&mut self.next.dropped, now);
             match next {
+                Some(queued) if self.background.offer(&queued) => {}
                 Some(queued) => {
                     self.frames_owed = self.frames_owed.saturating_sub(queued.frame.len());
                     self.next.plain += append_queued_frame(&mut self.forwards, &queued);
@@ -314,14 +314,30 @@ impl SlowHopWriter {
         }
         for queued in frames {
             match source.role_of(&queued.frame) {
-                HopFrameRole::Transfer if self.background.offer(&queued) => {}
-                HopFrameRole::Transfer | HopFrameRole::Question => self.control.push((queued, true)),
-                HopFrameRole::News => self.control.push((queued, false)),
-                HopFrameRole::OrderedAnswer if !self.control.is_empty() => self.control.push((queued, false)),
+                HopFrameRole::Question => self.hold_control(queued, true),
+                HopFrameRole::News => self.hold_control(queued, false),
+                HopFrameRole::OrderedAnswer if !self.control.is_empty() => self.hold_control(queued, false),
                 HopFrameRole::OrderedAnswer | HopFrameRole::Answer => {
                     self.next.plain += append_queued_frame(&mut self.urgent, &queued)
                 }
             }
+        }
+    }
+
+    fn hold_control(&mut self, queued: QueuedFrame, is_question: bool) {
+        self.control_bytes += queued.frame.len();
+        self.control.push((queued, is_question));
+        if self.control_bytes > CONTROL_BYTES_MAX {
+            self.release_control();
+        }
+    }
+
+    /// Adds the urgent frames that wait for room to the next write.
+    fn release_control(&mut self) {
+        self.control_bytes = 0;
+        for (queued, is_question) in std::mem::take(&mut self.control) {
+            self.next.plain += append_queued_frame(&mut self.urgent, &queued);
+            (self.next.takes_room, self.next.has_question) = (true, self.next.has_question || is_question);
         }
     }
 }

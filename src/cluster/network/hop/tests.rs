@@ -7,10 +7,10 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::records::HopRecordEncoder;
 use super::{
-    HopDecoderOutput, HopFrameRole, HopFrameSource, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize,
-    SlowHopReader, SlowHopWriter,
+    HopDecoderOutput, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize, SlowHopReader, SlowHopWriter,
 };
 use crate::cluster::network::link::MalformedWanFrame;
+use crate::cluster::wire::gossip::{DELTA, RETAINED_SETS};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
 
@@ -108,21 +108,29 @@ fn an_offer_and_then_gossip_overtake_a_long_message_and_forwards_keep_their_orde
     assert_eq!(queue.lock().direct_bytes(), 0);
 }
 
-struct GossipInBackground;
+/// Returns a frame with a delta of retained messages.
+fn retained_delta(bytes: usize) -> Vec<u8> {
+    frame_of(kind::GOSSIP, DELTA.into(), RETAINED_SETS[0].0.into(), &vec![7; bytes])
+}
 
-impl HopFrameSource for GossipInBackground {
-    fn refill(&mut self, _: Instant) -> bool {
-        false
-    }
+#[test]
+fn a_retained_message_does_not_overtake_earlier_publishes() {
+    let (mut queue, now) = (HopQueue::default(), Instant::now());
+    let frames = [frame_of(kind::FORWARD, 0, 1, &[]), retained_delta(5)];
+    queue.push(&way(1, 1), &frames.concat(), now);
+    assert_eq!(Vec::from_iter(queue.take(1000, &mut 0, now).iter().map(|it| it.frame.to_vec())), frames);
+}
 
-    fn poll_replicated_set_message(&mut self, _: bool, _: Instant) -> Option<rumormq_gossip::Message> {
-        None
-    }
-
-    fn role_of(&self, frame: &[u8]) -> HopFrameRole {
-        let is_gossip = frame::LinkFrame::parse(frame).unwrap().unwrap().0.kind == kind::GOSSIP;
-        if is_gossip { HopFrameRole::Transfer } else { HopFrameRole::Question }
-    }
+#[test]
+fn urgent_frames_wait_for_room_only_up_to_a_limit() {
+    let (queue, now) = (parking_lot::Mutex::<HopQueue>::default(), Instant::now());
+    let mut writer = SlowHopWriter::new(None, now).unwrap();
+    let written = [(); 5].map(|()| {
+        queue.lock().push(&way(1, 1), &frame_of(kind::LETTER, 1, 1, &vec![7; 1_000_000]), now);
+        writer.encode(HopWriteSize::FIRST, &queue, &mut (), now);
+        writer.poll_write(HopWriteLimits::default()).unwrap().bytes.len() / 1_000_000
+    });
+    assert_eq!(written, [0, 0, 0, 0, 5]);
 }
 
 #[test]
@@ -133,7 +141,7 @@ fn background_waits_for_grants_keeps_its_order_and_is_sent_once() {
     let mut pass = |frames: &[u8], is_open, granted| {
         queue.lock().push(&way(1, 1), frames, now);
         writer.background.is_open = is_open;
-        writer.encode(HopWriteSize::FIRST, &queue, &mut GossipInBackground, now);
+        writer.encode(HopWriteSize::WHOLE, &queue, &mut (), now);
         let limits = HopWriteLimits { background: granted, ..writer.limits_of_encoded_size(false) };
         let part = writer.poll_write(limits).unwrap();
         let mut read = Vec::new();
@@ -145,7 +153,7 @@ fn background_waits_for_grants_keeps_its_order_and_is_sent_once() {
         reader.read(&mut &part.bytes[..], note).unwrap();
         (read, reader.awaits_background())
     };
-    let [long, short] = [5000, 5].map(|bytes| frame_of(kind::GOSSIP, 1, 1, &vec![7; bytes]));
+    let [long, short] = [5000, 5].map(retained_delta);
     let forward = frame_of(kind::FORWARD, 1, 1, &[]);
     assert_eq!(pass(&long, false, 0), (long.clone(), false));
     assert_eq!(pass(&short, true, 0), (short.clone(), false));
