@@ -18,8 +18,10 @@ const PROBE_BURST_SIZE: u32 = 3;
 const LINK_PROBES_PER_DATAGRAM: u32 = 8;
 /// A queue can fill faster than it is measured. The patience allows for one of so many shortest round trips, up to this time.
 const QUEUE_DELAY_SPIKE_ALLOWANCE: (u32, Duration) = (150, Duration::from_secs(2));
-/// A node that hears nothing counts as cut off when so many members have each missed two probes.
-const SILENT_MEMBERS_WHEN_CUT_OFF: usize = 3;
+/// A node that hears nothing counts as cut off after three probes for each of so many members.
+const SILENT_MEMBERS_WHEN_CUT_OFF: u32 = 3;
+/// The least members that a roll call asks, if there are so many. It asks more if the pace allows it.
+const ROLL_CALL_MEMBERS_MIN: usize = 8;
 /// The round trips between two probes of such a node. More probes would only fill the queue for the end of the outage.
 const CUT_OFF_PROBE_GAP_ROUND_TRIPS: u32 = 3;
 /// A network with round trips up to this is too fast to hold such a queue.
@@ -105,16 +107,31 @@ impl FailureDetector {
             * QUEUE_DELAY_SPIKE_ALLOWANCE.0)
             .min(QUEUE_DELAY_SPIKE_ALLOWANCE.1);
         let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
+        // If other members are silent too, a slow channel may have faded. It then needs time to empty its queue.
+        let may_fade = member.check.is_some_and(|check| check.probes < self.shared_probes);
         self.horizon * 2 / 3
-            + if is_unmeasured { self.horizon } else { queue }
+            + if is_unmeasured { self.horizon } else { queue * if may_fade { 3 } else { 1 } }
             + 4 * self.probe_answer_timeout(member)
     }
 
     /// Returns whether no member answers. Then the network or this node's access to it has failed, more likely than all members.
     pub(super) fn is_cut_off(&self, now: Instant) -> bool {
-        let live = || self.members.values().filter(|it| it.health.is_live());
-        let silent = || live().filter(|it| it.check.is_some_and(|check| check.probes > 2)).count();
-        now > self.heard + self.period() && silent() >= live().count().clamp(1, SILENT_MEMBERS_WHEN_CUT_OFF)
+        self.probes_while_cut_off(now) > 0
+    }
+
+    /// Returns the unanswered probes of all checks if no member answers, and else 0. They then count for each member, so that
+    /// the verdicts do not take longer with more members.
+    fn probes_while_cut_off(&self, now: Instant) -> u32 {
+        if now <= self.heard + self.period() {
+            return 0;
+        }
+        let (mut live, mut silent, mut probes) = (0, 0, 0);
+        for member in self.members.values().filter(|it| it.health.is_live()) {
+            let missed = member.check.map_or(0, |check| check.probes);
+            (live, silent, probes) = (live + 1, silent + u32::from(missed > 0), probes + missed);
+        }
+        let least = live.clamp(1, SILENT_MEMBERS_WHEN_CUT_OFF);
+        if silent >= least && probes >= 3 * least { probes } else { 0 }
     }
 
     /// Handles that a member was heard. The time for which this node was cut off does not count against the other members.
@@ -127,7 +144,7 @@ impl FailureDetector {
                 (check.since, check.stage, check.probes) = (now, LivenessCheckStage::Probing, 0);
             }
         }
-        self.heard = now;
+        (self.heard, self.shared_probes) = (now, 0);
     }
 
     /// Returns when the next probe of a check is due, if the pace allows it.
@@ -147,14 +164,12 @@ impl FailureDetector {
         member: &ProbedMember,
         check: &LivenessCheck,
     ) -> Option<(LivenessCheckStage, Instant)> {
-        let (stage, twelfths, _) = check.stage.next().filter(|(.., probes)| check.probes >= *probes)?;
+        let probes = check.probes.max(if member.health.is_live() { self.shared_probes } else { 0 });
+        let (stage, twelfths, _) = check.stage.next().filter(|(.., needed)| probes >= *needed)?;
         // The first probes to a new member can be lost together: they wait for ARP, or leave before the network is measured.
         let needs_all_probes =
             member.health == MemberLiveness::Unknown || self.conditions().loss > HEAVY_PROBE_LOSS_RATIO;
-        if stage == LivenessCheckStage::Overdue
-            && check.probes < PROBES_PER_LIVENESS_CHECK
-            && needs_all_probes
-        {
+        if stage == LivenessCheckStage::Overdue && probes < PROBES_PER_LIVENESS_CHECK && needs_all_probes {
             return None;
         }
         // A path ends when the member's neighbours lose it, and they can judge that better.
@@ -177,6 +192,7 @@ impl FailureDetector {
 
     /// Takes the due steps of all checks.
     pub(super) fn run_checks(&mut self, now: Instant) {
+        self.shared_probes = self.probes_while_cut_off(now);
         for id in Vec::from_iter(self.checked()) {
             self.advance_check(id, now);
         }
@@ -187,7 +203,7 @@ impl FailureDetector {
         let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
         due.sort_unstable();
         let round_trips = if self.is_cut_off(now) { CUT_OFF_PROBE_GAP_ROUND_TRIPS } else { 1 };
-        let gap = self.conditions().delay.saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX) * round_trips;
+        let gap = self.probe_gap() * round_trips;
         for (_, id) in due {
             if self.paced_until > now {
                 break;
@@ -198,9 +214,29 @@ impl FailureDetector {
         }
     }
 
+    /// Returns the time between two probes of all checks.
+    fn probe_gap(&self) -> Duration {
+        self.conditions().delay.saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX)
+    }
+
+    /// Checks as many other neighbours as can answer well before the verdict. Each one that is silent checks further ones.
+    fn begin_roll_call(&mut self, opened: Instant, patience: Duration, now: Instant) {
+        let is_due = |it: &ProbedMember| {
+            it.health.is_live()
+                && !it.has_connection_of_kind(MemberConnectionKind::Path)
+                && it.heard < Some(opened)
+                && it.check.is_none()
+        };
+        let most = ((patience / 4).div_duration_f64(self.probe_gap()) as usize).max(ROLL_CALL_MEMBERS_MIN);
+        let due = self.ring_after(self.me).filter(|(_, it)| is_due(it)).take(most);
+        for id in Vec::from_iter(due.map(|(id, _)| *id)) {
+            self.handle_check_request(id, now);
+        }
+    }
+
     fn advance_check(&mut self, id: MemberId, now: Instant) -> Option<()> {
         let member = self.members.get(&id)?;
-        let (check, is_live) = (member.check?, member.health.is_live());
+        let (check, is_live, patience) = (member.check?, member.health.is_live(), self.patience(member));
         let (stage, _) = self.stage_due(member, &check).filter(|(_, at)| *at <= now)?;
         self.members.get_mut(&id)?.check.as_mut()?.stage = stage;
         match stage {
@@ -209,12 +245,7 @@ impl FailureDetector {
             }
             LivenessCheckStage::RollCall if is_live => {
                 self.spread_suspicion(id, now);
-                let is_due = |it: &&mut ProbedMember| {
-                    it.health.is_live()
-                        && !it.has_connection_of_kind(MemberConnectionKind::Path)
-                        && it.heard < Some(check.opened)
-                };
-                self.members.values_mut().filter(is_due).for_each(|it| _ = it.begin_check(now));
+                self.begin_roll_call(check.opened, patience, now);
             }
             LivenessCheckStage::Suspect if is_live => {
                 // A node that first hears of it with the verdict needs most of the patience again.

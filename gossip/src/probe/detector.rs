@@ -41,6 +41,8 @@ pub struct FailureDetector {
     pub(super) paced_until: Instant,
     /// The last sign of life from any member.
     pub(super) heard: Instant,
+    /// The unanswered probes that count for all checks, while this node is cut off.
+    pub(super) shared_probes: u32,
     /// The rumours to spread.
     pub(super) rumours: BTreeMap<MemberId, LivenessRumour>,
     pub(super) events: VecDeque<DetectorEvent>,
@@ -99,6 +101,7 @@ impl FailureDetector {
             meter: NetworkConditionsMeter::default(),
             paced_until: now,
             heard: now,
+            shared_probes: 0,
             rumours: BTreeMap::new(),
             events: VecDeque::new(),
             outbox: VecDeque::new(),
@@ -477,7 +480,7 @@ impl FailureDetector {
         successor.into_iter().chain(next).chain(relays).map(|(id, _)| *id).collect()
     }
 
-    fn ring_after(&self, id: MemberId) -> impl Iterator<Item = (&MemberId, &ProbedMember)> {
+    pub(super) fn ring_after(&self, id: MemberId) -> impl Iterator<Item = (&MemberId, &ProbedMember)> {
         self.members.range((Excluded(id), Unbounded)).chain(self.members.range(..=id))
     }
 

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | from the start | The node repeats the probe: directly, through a neighbour, and on the application's [`MemberConnection`]. |
 //! | 1/3 | It spreads a suspicion. Each receiver begins its own check, and the member refutes with a higher epoch. |
-//! | 1/2 | It checks all other neighbours once, because it may be the one that is cut off. |
+//! | 1/2 | It checks the other neighbours once, or a sample on a slow network, because it may be the one that is cut off. |
 //! | 3/4 | The member is [`MemberLiveness::Suspect`]. |
 //! | all | The member is [`MemberLiveness::Dead`], together with the others that have not answered. |
 //!

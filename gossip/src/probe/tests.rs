@@ -67,6 +67,24 @@ fn all_nodes_see_a_death_in_time() {
 }
 
 #[test]
+fn a_death_on_a_slow_network_takes_no_longer_with_more_members() {
+    let seconds = [4, 16, 60].map(|size| {
+        let mut network = Network::new(size, 1);
+        network.delay = Duration::from_millis(100);
+        network.run(120_000);
+        network.cut_where(|one, _| one == 0);
+        let (mut seen, mut alone) = (0, 0);
+        for second in 1..=60 {
+            seen = if (1..size).any(|judge| network.is_live(judge, 0)) { second } else { seen };
+            alone = if (1..size).any(|other| network.is_live(0, other)) { second } else { alone };
+            network.run(1000);
+        }
+        (seen, alone)
+    });
+    assert!(seconds.iter().all(|(seen, alone)| *seen <= seconds[0].0 + 1 && *alone <= 20), "{seconds:?}");
+}
+
+#[test]
 fn a_partition_gives_all_verdicts_together() {
     for (loss_percent, millis) in [(0, 3000), (30, 5000)] {
         for seed in 0..100 {

@@ -93,7 +93,8 @@ fn p1_join_anywhere_without_datagrams() {
     assert_eq!(message(&mut beyond), "x");
     // A link that breaks is opened again, too.
     places[2].refuse_connections();
-    awaits("nothing comes over its links any more", PATIENCE, || {
+    // Without datagrams, a handshake on a busy machine may be the only measurement, and the network counts as slow.
+    awaits("nothing comes over its links any more", 3 * PATIENCE, || {
         let mut others = nodes.iter().map(|(_, node)| node.name()).filter(|name| *name != nodes[2].1.name());
         others.all(|other| nodes[2].1.state_of(other) == Some(MemberState::Dead))
     });
