@@ -151,6 +151,9 @@ impl FailureDetector {
     fn probe_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Instant {
         let (round_trip, even) =
             (self.probe_answer_timeout(member), self.patience(member) / PROBES_PER_LIVENESS_CHECK);
+        // Without losses so far, the network may have become slow. Early repeats would then bury the answer that shows it.
+        let is_clean = member.health.is_live() && self.conditions().loss == 0.0;
+        let even = if is_clean && check.probes < 4 { even * 8 / 3 } else { even };
         match check.probes {
             0 => check.probed,
             1 => check.probed + even.max(round_trip * 3 / 2),

@@ -41,8 +41,14 @@ impl OutgoingFrameSource {
 
     /// Decides, at the time of [`TailLossProbes::due`], whether the next write gets a ping that reveals a lost packet.
     pub fn handle_probe_due(&mut self, budget: &LossProbeBudget, now: Instant) {
-        self.is_probe_due =
-            self.probes.handle_due(self.link.heard(), round_trip(&self.link), now) && budget.take();
+        self.is_probe_due = self.probes.handle_due(self.link.heard(), round_trip(&self.link), now)
+            && budget.take(self.may_lose_packets());
+    }
+
+    fn may_lose_packets(&self) -> bool {
+        let RemoteEnd::Peer(peer) = &self.end else { return true };
+        let of_probes = self.link.pings.lock().network.loss;
+        of_probes > 0.0 || peer.gauge.lock().loss() > 0.0
     }
 
     /// Returns whether a ping or a pong is due, even without other frames.

@@ -97,7 +97,9 @@ pub async fn watch(
             if is_awaited {
                 pings.expect_answer(now);
             }
-            pings.network = network;
+            if std::mem::replace(&mut pings.network, network).is_lan_doubtful != network.is_lan_doubtful {
+                link.wake.notify_one();
+            }
             pings.handle_timeout(interval, slack, now)
         });
         match (std::mem::replace(&mut answering, state), state) {

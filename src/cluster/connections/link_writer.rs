@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use futures_util::future::OptionFuture;
+use rumormq_gossip::probe::NetworkConditions;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{sleep, sleep_until, timeout};
 
@@ -38,6 +39,8 @@ const ANSWER_COALESCE_MAX: Duration = Duration::from_millis(25);
 const CONGESTED_WRITE_DELAY_MAX: Duration = Duration::from_millis(250);
 /// The longest time for collecting frames under a steady flow of small writes. Each write in a row adds a twentieth.
 const STEADY_WRITE_COALESCE_MAX: Duration = Duration::from_millis(400);
+/// TCP needs about so many round trips to learn that a network has become slow.
+const TCP_ADAPTS_WITHIN_ROUND_TRIPS: u32 = 8;
 /// Most capacity that an idle link keeps in a buffer.
 const IDLE_LINK_BUFFER_CAPACITY_MAX: usize = 256 << 10;
 /// The header bytes of a network packet, and its most payload bytes.
@@ -64,6 +67,8 @@ pub struct LinkWriter {
     is_held: bool,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
     is_proven: bool,
+    /// When the link last seemed to have left its LAN, until TCP has adapted.
+    lan_doubted: Option<Instant>,
 }
 
 impl LinkWriter {
@@ -90,6 +95,7 @@ impl LinkWriter {
             streams: None,
             part_size: HopWriteSize::FIRST,
             is_proven: false,
+            lan_doubted: None,
         }
     }
 
@@ -132,8 +138,9 @@ impl LinkWriter {
     /// Puts the bytes of the next write into `out`, and returns their counts by purpose. Returns `None` if nothing
     /// waits.
     fn poll_write(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<Option<BytesByPurpose>, LinkError> {
-        let link = &self.source.link;
-        let is_slow = matches!(self.source.end, RemoteEnd::Site(_)) || is_slow(link.pings.lock().network);
+        let network = self.source.link.pings.lock().network;
+        self.adapt_retransmissions(network, now);
+        let is_slow = matches!(self.source.end, RemoteEnd::Site(_)) || is_slow(network);
         self.is_proven &= !is_slow;
         out.clear();
         let content = match &self.streams {
@@ -151,6 +158,15 @@ impl LinkWriter {
         match self.source.is_superseded {
             true => Err(LinkError::Superseded),
             false => Ok((!out.is_empty()).then_some(content)),
+        }
+    }
+
+    /// Lets TCP back off while its timeout is that of a LAN which the node has left. It would repeat each packet six times.
+    fn adapt_retransmissions(&mut self, network: NetworkConditions, now: Instant) {
+        let is_recent = |at: &Instant| now < *at + TCP_ADAPTS_WITHIN_ROUND_TRIPS * network.delay;
+        let doubted = network.is_lan_doubtful.then_some(now).or(self.lan_doubted.filter(is_recent));
+        if std::mem::replace(&mut self.lan_doubted, doubted).is_some() != doubted.is_some() {
+            self.carrier.back_off_at_once(doubted.is_some());
         }
     }
 

@@ -35,7 +35,7 @@ const ISOLATED_SITE_DIAL_SEEDS_AFTER: Duration = Duration::from_secs(8);
 /// After a member of the site has been out of reach for this time, the seeds are dialled again.
 const MISSING_MEMBER_DIAL_SEEDS_AFTER: Duration = Duration::from_secs(3);
 
-/// After so many failed attempts, the last round trip to a member no longer counts.
+/// After so many failed attempts, the last round trip to a member no longer counts, and both transports are tried.
 const FORGET_RTT_AFTER_DIAL_FAILURES: u32 = 3;
 
 /// A member to dial.
@@ -177,13 +177,15 @@ impl ClusterTransport {
         } else {
             Duration::ZERO
         };
+        let may_be_thin = network.is_thin || network.is_lan_doubtful;
+        let has_failed_often = self.dialer.failures(&incarnation_id.name) >= FORGET_RTT_AFTER_DIAL_FAILURES;
         let (urgency, plan) = match &link {
             Some(link) if !needs_link(link) => {
                 // Only the node that has dialled a QUIC link changes it back to TCP, because that node has seen the
                 // losses.
                 let wanted = link.forced.unwrap_or(best);
                 (wanted != link.transport
-                    && (!network.is_thin || link.forced.is_some())
+                    && (!may_be_thin || link.forced.is_some())
                     && (wanted == LinkTransport::Quic || held))
                     .then_some(())?;
                 let status = DialTargetStatus {
@@ -193,6 +195,10 @@ impl ClusterTransport {
                     courtesy: courtesy / 2,
                 };
                 return Some(MemberDialTarget { address, status, plan: DialPlan::Change(wanted) });
+            }
+            // The handshake of QUIC takes several full packets, and repeats them early.
+            _ if heard_since.is_some() && may_be_thin && !has_failed_often => {
+                (DialUrgency::Live, self.seed_plan())
             }
             _ if heard_since.is_some() => (DialUrgency::Live, self.plan_for(best)),
             _ if has_moved => (DialUrgency::Live, self.seed_plan()),

@@ -91,6 +91,15 @@ impl SocketControl {
         }
     }
 
+    /// Sets whether the timeout doubles with each retransmission, also while few packets are unanswered.
+    #[cfg_attr(not(target_os = "linux"), expect(unused_variables))]
+    pub fn back_off_at_once(&self, backs_off: bool) {
+        #[cfg(target_os = "linux")]
+        if let Some(socket) = &self.0 {
+            let _ = socket.set_tcp_thin_linear_timeouts(!backs_off);
+        }
+    }
+
     /// Returns the counters of the connection's packets. They do not keep it open.
     pub fn packets(&self) -> PacketCount {
         let ends =

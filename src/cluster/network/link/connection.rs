@@ -99,6 +99,13 @@ impl TransportHandle {
         }
     }
 
+    /// Sets whether TCP doubles its timeout with each retransmission. QUIC always does.
+    pub fn back_off_at_once(&self, backs_off: bool) {
+        if let TransportHandle::Tcp(socket) = self {
+            socket.back_off_at_once(backs_off);
+        }
+    }
+
     /// Sets whether TCP's send buffer is kept small, so that urgent frames can overtake waiting ones. QUIC's always is.
     pub fn keep_short(&self, is_short: bool) {
         if let TransportHandle::Tcp(socket) = self {

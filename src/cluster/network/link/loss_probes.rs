@@ -24,6 +24,8 @@ const LOSS_PROBE_PEER_SILENCE_MAX: Duration = Duration::from_secs(2);
 
 /// The most extra pings on all links of a node, until one of them has a quick answer.
 const NODE_LOSS_PROBES_MAX: u32 = QUICK_LOSS_PROBES_MAX;
+/// The most of those for a link that has shown no loss.
+const CLEAN_LINK_LOSS_PROBES_MAX: u32 = 2;
 
 /// Counts the extra pings of all links since the last quick answer. Silence on all of them may mean that the network has
 /// become slow, and then the pings alone would fill it.
@@ -32,8 +34,9 @@ pub struct LossProbeBudget(AtomicU32);
 
 impl LossProbeBudget {
     /// Takes one ping from the budget, and returns whether there was one.
-    pub fn take(&self) -> bool {
-        let next = |sent| (sent < NODE_LOSS_PROBES_MAX).then(|| sent + 1);
+    pub fn take(&self, has_loss: bool) -> bool {
+        let most = if has_loss { NODE_LOSS_PROBES_MAX } else { CLEAN_LINK_LOSS_PROBES_MAX };
+        let next = |sent| (sent < most).then(|| sent + 1);
         self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).is_ok()
     }
 
@@ -117,6 +120,15 @@ impl TailLossProbes {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn silence_on_a_clean_link_gets_few_pings() {
+        let budget = LossProbeBudget::default();
+        let taken = |has_loss| (0..100).filter(|_| budget.take(has_loss)).count();
+        assert_eq!([taken(false), taken(true)], [2, 7]);
+        budget.handle_pong(ms(1));
+        assert_eq!(taken(true), 9);
+    }
 
     fn ms(ms: u64) -> Duration {
         Duration::from_millis(ms)
