@@ -13,7 +13,7 @@ use rumormq_gossip::{IncarnationId, MemberState, Node};
 use super::context::ClusterContext;
 use super::membership::{Link, Peer, RelayPath};
 use super::network::link_state::{
-    FAST, LinkEntries, LinkMeasurements, LinkStateGraph, Path, PathDelay, PublishedLinkQuality,
+    FAST, LinkEntries, LinkMeasurements, LinkStateGraph, Path, PublishedLinkQuality,
     UNMEASURED_PATH_ROUND_TRIP, is_slow,
 };
 use super::network::window::SendClass;
@@ -229,7 +229,6 @@ impl PeerPaths {
         network: NetworkConditions,
         now: Instant,
     ) {
-        let queueing = if network.is_network_congested() { network.queueing } else { Duration::ZERO };
         let (context, mut longest, mut direct, mut has_routed) = (&self.context, Duration::ZERO, 0, false);
         let mut ways = BTreeMap::new();
         for (incarnation_id, state, path) in
@@ -258,7 +257,7 @@ impl PeerPaths {
                 is_sound: path.is_sound,
                 convoy: None,
             });
-            let mut delay = PathDelay { queue: queueing, is_thin: network.is_thin, ..path.delay };
+            let mut delay = path.delay.within(network);
             // A node that starts on a congested network has no published round trip yet. It uses the shortest one
             // measured on the first link, although that includes queueing.
             let on_link =
@@ -279,7 +278,7 @@ impl PeerPaths {
                 direct += usize::from(path.through.is_empty());
             }
         }
-        context.set_delays(longest, queueing);
+        context.set_round_trip_in_site(longest);
         // Without a full mesh, relayed paths are normal, and datagrams still pass between nodes without a link.
         let is_sparse = has_routed && (self.sets.node().is_full_mesh() || direct < members.len().isqrt());
         self.report_paths_to_membership(&chosen, links, is_sparse, now);

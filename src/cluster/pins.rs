@@ -76,7 +76,7 @@ impl MovedSessionPins {
         now: Instant,
     ) {
         let is_early = |asked: &mut Instant| {
-            now < *asked + PIN_QUERY_INTERVAL_AND_BATCH.0 + 4 * self.context.congestion_pause()
+            now < *asked + PIN_QUERY_INTERVAL_AND_BATCH.0 + 8 * self.context.round_trip_in_site()
         };
         if self.streams.lock_retention_pins().is_empty()
             || self.table.lock().asked.as_mut().is_some_and(is_early)

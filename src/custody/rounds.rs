@@ -24,8 +24,6 @@ pub struct QuestionRoundPauseRange(RangeInclusive<Duration>);
 #[derive(Debug)]
 pub struct Rounds<A> {
     pace: QuestionRoundPauseRange,
-    /// The time that is added to each pause between rounds while the network is congested.
-    pub congestion_pause: Duration,
     news_at: Instant,
     /// When the last round has begun, or its last question has ended.
     active_at: Option<Instant>,
@@ -92,7 +90,7 @@ impl QuestionRoundPauseRange {
 impl<A> Rounds<A> {
     /// Creates rounds, of which the first is due at once.
     pub fn new(pace: QuestionRoundPauseRange, now: Instant) -> Rounds<A> {
-        Rounds { pace, congestion_pause: Duration::ZERO, news_at: now, active_at: None, open: None }
+        Rounds { pace, news_at: now, active_at: None, open: None }
     }
 
     /// Notes that the answers may change soon, so the pauses are short again.
@@ -103,9 +101,7 @@ impl<A> Rounds<A> {
     /// Returns when the pause before the next round of questions ends. `None` means that the round begins now.
     pub fn poll_pause(&mut self, now: Instant) -> Option<Instant> {
         let (least, most) = self.pace.0.clone().into_inner();
-        let end = |at: Instant| {
-            at + (at.saturating_duration_since(self.news_at) / 8).clamp(least, most) + self.congestion_pause
-        };
+        let end = |at: Instant| at + (at.saturating_duration_since(self.news_at) / 8).clamp(least, most);
         let end = self.active_at.map(end).filter(|end| now < *end);
         if end.is_none() {
             self.active_at = Some(now);

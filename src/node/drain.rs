@@ -181,14 +181,9 @@ impl DrainDriver {
         drain_targets: &[DrainTarget],
         now: Instant,
     ) {
-        let context = &self.cluster.context;
-        // On a full network, many moves at once would all time out.
-        let most = match context.congestion_pause().is_zero() {
-            true => DRAIN_SESSION_OFFERS_MAX,
-            false => (DRAIN_SESSION_OFFER_RETRY_DELAY.div_duration_f64(2 * context.round_trip_in_site())
-                as usize)
-                .clamp(1, DRAIN_SESSION_OFFERS_MAX),
-        };
+        // Many moves at once on a thin path would all time out.
+        let moves = |it: &DrainTarget| self.cluster.handovers.moves_at_once(&it.incarnation_id.name);
+        let most = drain_targets.iter().map(moves).fold(DRAIN_SESSION_OFFERS_MAX, Ord::min);
         while remaining.offered.len() < most
             && let Some((_, client)) = remaining.away.pop_front_if(|(due, _)| *due <= now)
         {
@@ -208,8 +203,10 @@ impl DrainDriver {
 
     /// Checks what has happened to the offered sessions.
     fn review_offers(&self, remaining: &mut ClientsLeftToDrain, progress: &mut DrainProgress, now: Instant) {
-        let (away, patience) =
-            (&mut remaining.away, DRAIN_SESSION_OFFER_RETRY_DELAY + self.cluster.context.congestion_pause());
+        let (away, patience) = (
+            &mut remaining.away,
+            DRAIN_SESSION_OFFER_RETRY_DELAY + 8 * self.cluster.context.round_trip_in_site(),
+        );
         remaining.offered.retain(|(since, client)| match self.broker.intake.client_drain_state(client) {
             ClientDrainState::Moved => {
                 progress.sessions_moved += 1;

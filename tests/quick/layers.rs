@@ -100,6 +100,17 @@ fn parts_use_only_those_below_them_in_their_table() {
     }
 }
 
+#[test]
+fn streams_replicas_and_handovers_know_only_the_delay_of_the_network() {
+    let users = ["stream", "forward", "replicas", "handover", "heirs", "readers", "pins", "fences", "shared"];
+    let all = Vec::from_iter(sources("cluster").into_iter().filter(|it| users.contains(&&*it.module[0])));
+    assert!(all.len() > 50, "{}", all.len());
+    for Source { path, code, .. } in all {
+        assert!(names_after(&code, "network::").iter().all(|it| *it == "PathDelay"), "{}", path.display());
+        assert!(!code.contains(".conditions()") && !code.contains(".network"), "{}", path.display());
+    }
+}
+
 /// A call of a method needs no import, so it could otherwise lead upward unnoticed.
 #[test]
 fn methods_are_in_the_module_of_their_type() {

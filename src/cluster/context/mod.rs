@@ -81,7 +81,6 @@ pub struct ClusterContext {
     numbers: AtomicU64,
     /// The longest round trip to a node of this site, in milliseconds.
     longest_delay_ms: AtomicU64,
-    queueing_ms: AtomicU64,
     /// The [`NodePhase`] of the node's life, for paths that take no lock.
     phase: AtomicU8,
     /// A deadline in milliseconds after `created`, which a periodic task keeps extending. If it passes, the process was
@@ -108,7 +107,6 @@ impl ClusterContext {
             standstill: Mutex::default(),
             numbers: AtomicU64::new(1),
             longest_delay_ms: AtomicU64::new(0),
-            queueing_ms: AtomicU64::new(0),
             answers: Arc::default(),
             members: MemberTable::default(),
             loss_probes: LossProbeBudget::default(),

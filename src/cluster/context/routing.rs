@@ -66,14 +66,8 @@ impl ClusterContext {
         Duration::from_millis(self.longest_delay_ms.load(Ordering::Relaxed))
     }
 
-    /// Returns the further pause before a question is repeated. It is zero unless the network of the site is full.
-    pub(crate) fn congestion_pause(&self) -> Duration {
-        8 * Duration::from_millis(self.queueing_ms.load(Ordering::Relaxed))
-    }
-
-    /// Sets the longest round trip within the site, and the part of it that is spent in queues.
-    pub(crate) fn set_delays(&self, delay: Duration, queueing: Duration) {
-        self.queueing_ms.store(queueing.as_millis() as u64, Ordering::Relaxed);
+    /// Sets the longest round trip within the site.
+    pub(crate) fn set_round_trip_in_site(&self, delay: Duration) {
         self.longest_delay_ms.store(delay.as_millis() as u64, Ordering::Relaxed);
     }
 

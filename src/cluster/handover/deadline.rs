@@ -16,6 +16,7 @@ use crate::machine::clock;
 /// The end of a wait for another node.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HandoverStepDeadline {
+    began: Instant,
     at: Instant,
     /// The latest time to which network delays can extend the deadline.
     limit: Instant,
@@ -26,8 +27,9 @@ pub(super) struct HandoverStepDeadline {
 
 impl HandoverStepDeadline {
     pub fn after(patience: Duration) -> HandoverStepDeadline {
-        let at = clock::now() + patience;
-        HandoverStepDeadline { at, limit: at + SESSION_MOVE_EXTRA_TIMEOUT, claim: None }
+        let began = clock::now();
+        let at = began + patience;
+        HandoverStepDeadline { began, at, limit: at + SESSION_MOVE_EXTRA_TIMEOUT, claim: None }
     }
 
     /// Like [`HandoverStepDeadline::after`], for the answers to the claim with this sequence number. A claim travels by gossip,
@@ -70,7 +72,7 @@ impl HandoverStepDeadline {
         let is_missing = |(claim, due)| {
             now >= due && handovers.sets.node().acknowledged_by(SESSION_CLAIMS_SET, other) < claim
         };
-        (peer.delay().is_thin
+        (now < self.began + peer.delay().stall
             || peer.oldest_reliable_frame_time().is_some_and(is_late)
             || self.claim.is_some_and(is_missing))
             && handovers.is_peer_responsive(other)

@@ -5,28 +5,24 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::time::{Duration, Instant};
 
-use parking_lot::Mutex;
+use rumormq_gossip::NodeName;
 use tokio::sync::Notify;
 
+use super::Handovers;
 use crate::cluster::network::PathDelay;
-use crate::machine::clock;
 
 /// The most moves at a time.
 const CONCURRENT_SESSION_MOVES_MAX: usize = 128;
-/// On a low-bandwidth network, the limit of concurrent moves is this time divided by the round trip.
-const SLOW_NETWORK_MOVES_RTT_BUDGET: Duration = Duration::from_secs(1);
-/// When only one move may run at a time, two moves begin at least this many times the network's queueing delay apart.
-const MOVE_PAUSE_QUEUE_DELAY_FACTOR: u32 = 32;
+/// The usual bytes of one move.
+const SESSION_MOVE_BYTES: usize = 1200;
 
-/// A semaphore for session moves, whose limit follows the state of the network.
+/// A semaphore for session moves, whose limit follows the room on the path.
 #[derive(Default)]
 pub struct SessionMovePermits {
     running: AtomicUsize,
-    is_thin: AtomicBool,
-    /// When the last move has begun.
-    began: Mutex<Option<Instant>>,
+    /// Whether the path allows fewer moves than usual.
+    is_scarce: AtomicBool,
     freed: Notify,
 }
 
@@ -38,23 +34,10 @@ impl SessionMovePermits {
     /// session.
     pub async fn acquire(self: Arc<Self>, delay: impl Fn() -> PathDelay) -> SessionMovePermit {
         loop {
-            let delay = delay();
-            let most = if delay.is_thin && !delay.round_trip.is_zero() {
-                (SLOW_NETWORK_MOVES_RTT_BUDGET.div_duration_f64(delay.total()) as usize)
-                    .clamp(1, CONCURRENT_SESSION_MOVES_MAX)
-            } else {
-                CONCURRENT_SESSION_MOVES_MAX
-            };
-            self.is_thin.store(most < CONCURRENT_SESSION_MOVES_MAX, Ordering::Relaxed);
-            // Pauses between moves. Even one move for each node can fill the network, and then none would end in time.
-            let rest = if most == 1 { MOVE_PAUSE_QUEUE_DELAY_FACTOR * delay.queue } else { Duration::ZERO };
-            if self.began.lock().is_some_and(|at| clock::since(at) < rest) {
-                tokio::time::sleep(SLOW_NETWORK_MOVES_RTT_BUDGET / 4).await;
-                continue;
-            }
+            let most = moves_within(delay()).min(CONCURRENT_SESSION_MOVES_MAX);
+            self.is_scarce.store(most < CONCURRENT_SESSION_MOVES_MAX, Ordering::Relaxed);
             let admit = |running| (running < most).then_some(running + 1);
             if let Ok(before) = self.running.fetch_update(Ordering::AcqRel, Ordering::Acquire, admit) {
-                *self.began.lock() = Some(clock::now());
                 // Wakes another waiting client if there is still room, because the limit may have grown.
                 if before + 1 < most {
                     self.wake_next();
@@ -65,11 +48,26 @@ impl SessionMovePermits {
         }
     }
 
-    /// Wakes one waiting client. On a low-bandwidth network that is the newest, which has the most time left before it
+    /// Wakes one waiting client. If permits are scarce, that is the newest, which has the most time left before it
     /// gives up.
     fn wake_next(&self) {
-        if self.is_thin.load(Ordering::Relaxed) { self.freed.notify_last() } else { self.freed.notify_one() }
+        if self.is_scarce.load(Ordering::Relaxed) {
+            self.freed.notify_last()
+        } else {
+            self.freed.notify_one()
+        }
     }
+}
+
+impl Handovers {
+    /// Returns how many sessions may move to a node, or from it, at the same time.
+    pub fn moves_at_once(&self, other: &NodeName) -> usize {
+        moves_within(self.context.peer(other).map(|peer| peer.delay()).unwrap_or_default())
+    }
+}
+
+fn moves_within(delay: PathDelay) -> usize {
+    (delay.burst_bytes() / SESSION_MOVE_BYTES).max(1)
 }
 
 impl Drop for SessionMovePermit {
@@ -82,16 +80,18 @@ impl Drop for SessionMovePermit {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use futures_util::FutureExt;
 
     use super::*;
 
     #[test]
-    fn a_thin_network_has_one_move_and_serves_the_latest_client_first() {
-        for (is_thin, most) in [(false, CONCURRENT_SESSION_MOVES_MAX), (true, 1)] {
+    fn a_thin_network_has_few_moves_and_serves_the_latest_client_first() {
+        for (is_thin, most) in [(false, CONCURRENT_SESSION_MOVES_MAX), (true, 4)] {
             let (permits, delay) = (
                 Arc::<SessionMovePermits>::default(),
-                PathDelay { round_trip: SLOW_NETWORK_MOVES_RTT_BUDGET, is_thin, ..PathDelay::default() },
+                PathDelay { stall: Duration::from_secs(is_thin.into()), ..PathDelay::default() },
             );
             let acquire = || Box::pin(permits.clone().acquire(move || delay));
             let mut held = Vec::from_iter(std::iter::from_fn(|| acquire().now_or_never()));

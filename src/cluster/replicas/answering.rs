@@ -134,11 +134,7 @@ impl Replicas {
     }
 
     async fn answer_takeover(&self, asker: &IncarnationId, name: &NodeName) -> TakeoverAnswer {
-        let (now, period) = (
-            clock::now(),
-            QuestionRoundPauseRange::PROMPT.period(self.context.round_trip())
-                + self.context.congestion_pause(),
-        );
+        let (now, period) = (clock::now(), QuestionRoundPauseRange::PROMPT.period(self.context.round_trip()));
         self.given_up.lock().insert(name.clone(), (), now + 2 * period, now);
         let (mut is_busy, passes_on) = (false, self.is_handing_over_replicas());
         for replica in self.replicas_of(name) {

@@ -128,6 +128,7 @@ impl Replicas {
     /// Returns the state of the link or path to a replica's keeper.
     pub fn way_to(&self, ReplicaTarget { keeper, .. }: &ReplicaTarget) -> KeeperPathState {
         let peer = self.context.peer(&keeper.name);
+        let stall = peer.as_ref().map(|it| it.delay().stall).unwrap_or_default();
         let link = peer.filter(|it| it.destination_and_first_relay().is_none()).and_then(|it| it.link());
         let is_one_way = link.as_ref().is_some_and(|it| it.pings.lock().may_be_one_way(clock::now()));
         KeeperPathState {
@@ -136,6 +137,7 @@ impl Replicas {
             has_room: self.context.has_room(keeper),
             wan_link: self.context.is_far(&keeper.name).then(|| self.context.round_trip_to(keeper)),
             round_trip: self.context.round_trip_to(keeper),
+            stall,
             link: link.map(|it| it.id),
         }
     }
@@ -263,12 +265,14 @@ impl Replicas {
         let silent =
             silent.filter(|(_, since)| now < *since + SILENT_KEEPER_COOLDOWN).map(|(silent, _)| silent);
         able.retain(|target| Some(&target.incarnation_id) != silent.as_ref());
-        // On a low-bandwidth network, a keeper that still answers is only slow. It is not replaced, because a new
-        // keeper would need all of the state.
+        // The pieces for a keeper that answers may only be waiting for their turn, and a new keeper would need all of the state.
+        let may_stall =
+            |it: &IncarnationId| self.context.peer(&it.name).is_some_and(|it| !it.delay().stall.is_zero());
         if working.is_none()
             && may_resume
-            && self.transport.conditions().is_thin
-            && present.as_ref().is_some_and(|it| self.context.answers(it) && self.context.is_reachable(it))
+            && present
+                .as_ref()
+                .is_some_and(|it| self.context.answers(it) && self.context.is_reachable(it) && may_stall(it))
         {
             able.clear();
         }

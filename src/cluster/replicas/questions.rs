@@ -45,15 +45,13 @@ impl<'a> PeerQuestionRounds<'a> {
     }
 
     fn poll_pause(&mut self) -> Option<std::time::Instant> {
-        self.rounds.congestion_pause = self.replicas.context.congestion_pause();
         self.rounds.poll_pause(clock::now())
     }
 
     /// Waits until the next round is due.
     pub async fn next_round(&mut self) {
         while let Some(end) = self.poll_pause() {
-            // Wakes up early to compute the pause again, because the congestion that lengthened it may be over.
-            sleep_until(end.min(clock::now() + wakeups::WAITING_JOB_TICK_EVERY).into()).await;
+            sleep_until(end.into()).await;
         }
     }
 

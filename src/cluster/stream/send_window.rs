@@ -14,11 +14,6 @@ use crate::cluster::network::PathDelay;
 const INITIAL_SEND_WINDOW_BYTES: usize = 64 << 10;
 /// The smallest window. A link that takes long for so few bytes is slow.
 const SEND_WINDOW_BYTES_MIN: usize = 16 << 10;
-/// The smallest window while a WAN link is full. Within a site, the node's [window](crate::cluster::network::window) protects the network.
-const CONGESTED_SEND_WINDOW_MIN: usize = 1 << 10;
-/// The queueing delay that streams aim at on a low-bandwidth WAN link. With less, the channel idles during
-/// retransmissions.
-const LOW_BANDWIDTH_TARGET_DELAY: Duration = Duration::from_millis(250);
 
 /// The largest window. It is enough for 40 MB/s at 100 ms.
 const SEND_WINDOW_BYTES_MAX: usize = 4 << 20;
@@ -72,14 +67,8 @@ impl StreamSendWindow {
 
     /// Returns how many bytes may be in flight. A single message may exceed this.
     pub fn window(&self) -> usize {
-        debug_assert!(self.window >= CONGESTED_SEND_WINDOW_MIN, "the window is below its minimum");
+        debug_assert!(self.window >= SEND_WINDOW_BYTES_MIN, "the window is below its minimum");
         self.window
-    }
-
-    /// Returns the factor for the small windows of low-bandwidth paths. It grows with the round trip, because a longer
-    /// path holds more bytes.
-    fn round_trip_factor(&self) -> usize {
-        1 + self.delay.round_trip.div_duration_f64(LOW_BANDWIDTH_TARGET_DELAY) as usize
     }
 
     /// Notes that the window is full and there is more to send.
@@ -101,24 +90,14 @@ impl StreamSendWindow {
         let limited = std::mem::take(&mut self.limited);
         // The thresholds allow for retransmissions, which are no sign of a queue: each lost packet delays all later
         // ones by a round trip.
-        let PathDelay { round_trip, repair, queue, is_thin } = self.delay;
+        let PathDelay { round_trip, repair, .. } = self.delay;
         let grows_below = WINDOW_GROWS_BELOW_DELAY + 4 * round_trip + repair;
         let shrinks_above = WINDOW_SHRINKS_ABOVE_DELAY + 10 * round_trip + 3 * repair;
         match took - quickest {
-            _ if self.is_far && queue > LOW_BANDWIDTH_TARGET_DELAY.max(round_trip) => {
-                self.window = (self.window * 3 / 4).max(CONGESTED_SEND_WINDOW_MIN * self.round_trip_factor())
-            }
-            caused
-                if caused < grows_below + LOW_BANDWIDTH_TARGET_DELAY && limited && self.is_far && is_thin =>
-            {
-                self.window = (self.window + self.window / 4).min(SEND_WINDOW_BYTES_MAX)
-            }
             caused if caused < grows_below && limited => {
                 self.window = (2 * self.window).min(SEND_WINDOW_BYTES_MAX)
             }
-            caused if caused > shrinks_above => {
-                self.window = (self.window / 2).max(SEND_WINDOW_BYTES_MIN).min(self.window)
-            }
+            caused if caused > shrinks_above => self.window = (self.window / 2).max(SEND_WINDOW_BYTES_MIN),
             _ => {}
         }
     }

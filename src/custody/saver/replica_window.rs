@@ -8,12 +8,8 @@ use std::time::{Duration, Instant};
 
 /// The most bytes of changes in one frame (a piece) to the keeper.
 const REPLICA_PIECE_BYTES_MAX: usize = 256 << 10;
-/// The most bytes in one frame (a piece) to the keeper on a low-bandwidth network, where other frames wait behind it.
-const LOW_BANDWIDTH_REPLICA_PIECE_MAX: usize = 1200;
-/// The smallest window of unacknowledged frames to the keeper on a low-bandwidth network.
-const LOW_BANDWIDTH_REPLICA_WINDOW_MIN: u64 = 2;
-/// The extra time that a responsive keeper gets to acknowledge changes on a low-bandwidth network.
-const LOW_BANDWIDTH_KEEPER_ACK_GRACE: Duration = Duration::from_secs(10);
+/// The pieces into which a burst is cut, so that acknowledgements show progress.
+const PIECES_PER_BURST: usize = 4;
 /// The most unacknowledged parts (groups of batches) while clients wait for the keeper. Otherwise the limit is one.
 /// Further batches are merged into the next part.
 const UNACKED_BATCH_GROUPS_MAX: usize = 4;
@@ -63,8 +59,8 @@ pub struct ReplicaSendWindow {
     is_passing: bool,
     /// Whether the keeper had still to fetch a block at its last answer.
     lacks_blocks: bool,
-    /// Set on a low-bandwidth network: the most unacknowledged frames, and whether the network is congested now.
-    thin: Option<(u64, bool)>,
+    /// The most bytes in unacknowledged pieces.
+    pub burst_bytes: usize,
     /// Whether the connection to the keeper was slow when the keeper was last reached.
     pub is_slow: bool,
     is_unreachable: bool,
@@ -110,6 +106,8 @@ pub struct KeeperPathState {
     pub wan_link: Option<Duration>,
     /// The round trip, with the time that lost packets take.
     pub round_trip: Duration,
+    /// The time for which a piece may wait for its turn.
+    pub stall: Duration,
     /// The number of the link, if the keeper is reached directly. A link loses frames only when it is replaced.
     pub link: Option<u64>,
 }
@@ -173,7 +171,7 @@ impl ReplicaSendWindow {
             is_filled: false,
             is_passing: false,
             lacks_blocks: false,
-            thin: None,
+            burst_bytes: usize::MAX,
             is_slow: false,
             is_unreachable: false,
         }
@@ -201,14 +199,11 @@ impl ReplicaSendWindow {
 
     /// Returns whether a frame of changes is ready for the keeper, and the send window allows it.
     pub fn has_piece(&self) -> bool {
-        self.sent < self.made && self.thin.is_none_or(|(window, _)| self.sent < self.acknowledged + window)
+        self.sent < self.made && self.sent - self.acknowledged < (self.burst_bytes / self.piece_len()) as u64
     }
 
-    /// Notes whether the network has low bandwidth (`is_thin`) and is congested (`is_full`). With low bandwidth, frames
-    /// are small and paced by acknowledgements, so that the network's queue stays short.
-    pub fn handle_network(&mut self, is_thin: bool, is_full: bool) {
-        self.thin = is_thin
-            .then(|| (self.thin.map_or(LOW_BANDWIDTH_REPLICA_WINDOW_MIN, |(window, _)| window), is_full));
+    fn piece_len(&self) -> usize {
+        (self.burst_bytes / PIECES_PER_BURST).clamp(1, REPLICA_PIECE_BYTES_MAX)
     }
 
     /// Returns whether so much waits for a silent keeper that the replica has to begin anew.
@@ -265,10 +260,6 @@ impl ReplicaSendWindow {
         if !(self.acknowledged + 1..=self.made).contains(&pieces) {
             return;
         }
-        if let Some((window, is_full)) = &mut self.thin {
-            let grown = *window + u64::from(self.sent < self.made && pieces.is_multiple_of(4));
-            *window = if *is_full { LOW_BANDWIDTH_REPLICA_WINDOW_MIN.max(*window - 1) } else { grown };
-        }
         (self.acknowledged, self.sent) = (pieces, self.sent.max(pieces));
         (self.heard_at, self.lacks_blocks, self.repeats) = (now, lacks_blocks, 0);
         let done = self.parts.partition_point(|part| part.pieces.end <= pieces);
@@ -309,9 +300,7 @@ impl ReplicaSendWindow {
         let crossing =
             way.wan_link.map(|round_trip| 10 * REPLICA_RETRANSMIT_AFTER + 8 * round_trip + transfer);
         let transfer = way.link.map_or(Duration::ZERO, |_| transfer.min(REPLICA_TRANSFER_ALLOWANCE_MAX));
-        // Wait longer on a low-bandwidth network, because a replacement keeper would need all of the state again.
-        let thin = self.thin.map_or(Duration::ZERO, |_| LOW_BANDWIDTH_KEEPER_ACK_GRACE);
-        let slack = thin
+        let slack = way.stall
             + KEEPER_TIMEOUT_ROUND_TRIPS * way.round_trip
             + if self.state.is_awaited() { Duration::ZERO } else { transfer };
         let patience =
@@ -323,7 +312,7 @@ impl ReplicaSendWindow {
             (REPLICA_RETRANSMIT_AFTER
                 + way
                     .link
-                    .map_or(2 * way.round_trip, |_| thin + KEEPER_TIMEOUT_ROUND_TRIPS * way.round_trip)
+                    .map_or(2 * way.round_trip, |_| way.stall + KEEPER_TIMEOUT_ROUND_TRIPS * way.round_trip)
                 + transfer)
                 * (1 << self.repeats),
         );
@@ -354,7 +343,7 @@ impl ReplicaSendWindow {
             if self.parts.is_empty() {
                 self.heard_at = now;
             }
-            let piece_len = self.thin.map_or(REPLICA_PIECE_BYTES_MAX, |_| LOW_BANDWIDTH_REPLICA_PIECE_MAX);
+            let piece_len = self.piece_len();
             let pieces = self.made..self.made + bytes.len().div_ceil(piece_len).max(1) as u64;
             self.made = pieces.end;
             self.parts.push_back(ReplicaBatchGroup { first_batch, pieces, piece_len, bytes });

@@ -10,6 +10,7 @@ const OPEN: KeeperPathState = KeeperPathState {
     has_room: true,
     wan_link: None,
     round_trip: Duration::ZERO,
+    stall: Duration::ZERO,
     link: None,
 };
 

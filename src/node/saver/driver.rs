@@ -214,7 +214,7 @@ impl PersistenceDriver {
             .unwrap_or_default();
         self.keeper_round_trip = delay.round_trip;
         if let Some(replica) = &mut self.saver.replica {
-            replica.handle_network(delay.is_thin, !delay.queue.is_zero());
+            replica.burst_bytes = delay.burst_bytes();
             replica.is_slow =
                 delay.may_have_low_bandwidth() || replica.is_slow && !replica.state().is_complete();
         }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Add;
 use std::time::Duration;
 
+use rumormq_gossip::probe::NetworkConditions;
 use serde::{Deserialize, Serialize};
 
 /// The cost of a hop without delay and loss, in milliseconds of round trip. It is high, because a node in between is
@@ -42,6 +43,11 @@ pub enum LinkGrade {
     Silent,
 }
 
+/// The time for which a frame may wait for its turn on a network that has been full lately.
+const SEND_WINDOW_STALL: Duration = Duration::from_secs(10);
+/// The bytes that one sender may queue there, and the round trip for which it may queue as many more.
+const SEND_WINDOW_BURST: (usize, Duration) = (4800, Duration::from_millis(250));
+
 /// The time that a request and its response take on a path.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PathDelay {
@@ -51,8 +57,8 @@ pub struct PathDelay {
     pub repair: Duration,
     /// The extra time spent in the queues of a congested network.
     pub queue: Duration,
-    /// Whether the network has been congested lately.
-    pub is_thin: bool,
+    /// The time for which the send window may hold a frame back while the path works.
+    pub stall: Duration,
 }
 
 impl PublishedLinkQuality {
@@ -112,9 +118,27 @@ impl PublishedLinkQuality {
 }
 
 impl PathDelay {
-    /// Returns whether the path was congested lately, or has so long a round trip that its bandwidth may be low.
+    /// Returns the delay of this path within a network.
+    pub fn within(self, network: NetworkConditions) -> PathDelay {
+        PathDelay {
+            queue: if network.is_network_congested() { network.queueing } else { Duration::ZERO },
+            stall: if network.is_thin { SEND_WINDOW_STALL } else { Duration::ZERO },
+            ..self
+        }
+    }
+
+    /// Returns whether a large transfer may take long.
     pub fn may_have_low_bandwidth(self) -> bool {
-        self.is_thin || self.round_trip >= super::loss::FAST
+        !self.stall.is_zero() || self.round_trip >= super::loss::FAST
+    }
+
+    /// Returns the bytes that one sender may queue without holding up the others of its class.
+    pub fn burst_bytes(self) -> usize {
+        let (bytes, round_trip) = SEND_WINDOW_BURST;
+        match self.stall {
+            Duration::ZERO => usize::MAX,
+            _ => bytes * (1 + self.round_trip.div_duration_f64(round_trip) as usize),
+        }
     }
 
     /// Returns the time for which to wait for an answer.
@@ -131,7 +155,7 @@ impl Add for PathDelay {
             round_trip: self.round_trip + other.round_trip,
             repair: self.repair + other.repair,
             queue: self.queue + other.queue,
-            is_thin: self.is_thin || other.is_thin,
+            stall: self.stall.max(other.stall),
         }
     }
 }

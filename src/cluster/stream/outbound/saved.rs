@@ -55,9 +55,10 @@ impl ForwardStream {
     /// Marks the accepted forwards to be stored if the destination is unreachable, or is late in allowing their
     /// deletion.
     pub fn mark_accepted_to_save_if_due(&mut self, is_reachable: bool, now: Instant) {
-        // Waits much longer on a low-bandwidth network. The destination's replica only lags there, and replicating the
-        // forwards from here, too, would slow it down further.
-        let patience = FORWARD_RELEASE_TIMEOUT * if self.delay().is_thin { 600 } else { 1 }
+        // The destination's replica may only be waiting for its turn. Replicating the forwards from here, too, would slow it
+        // down further.
+        let patience = FORWARD_RELEASE_TIMEOUT
+            + 60 * self.delay().stall
             + 8 * self.delay().total() * u32::from(!self.pace.is_far);
         let oldest = self.unsaved_accepted().next().map(|forward| forward.since);
         self.is_overdue |= oldest.is_some_and(|since| !is_reachable || now >= since + patience);
