@@ -24,7 +24,7 @@ const LAN_RTT_AND_IGNORED_DELAY: (Duration, Duration) =
 const LOW_BANDWIDTH_HOLD_TIME: Duration = Duration::from_secs(15);
 const LOW_BANDWIDTH_BACKOFF_STEPS_MAX: u32 = 4;
 /// An answer that takes this long is too late for a LAN.
-const LATE_FOR_LAN: Duration = Duration::from_millis(15);
+pub(super) const LATE_FOR_LAN: Duration = Duration::from_millis(15);
 /// A late answer is unusual if it takes this many times the mean of the earlier ones. On Wi-Fi, late answers are usual.
 const UNUSUAL_ROUND_TRIP_FACTOR: u32 = 3;
 /// A LAN has been left after so many unusual answers over this time, without one in time.
@@ -223,11 +223,24 @@ impl NetworkConditionsMeter {
         if !is_unusual {
             return LanVerdict::Present;
         }
+        self.doubt_lan(took);
+        LanVerdict::Doubtful
+    }
+
+    /// Handles a late answer on a link, while probes are unanswered. A full queue drops datagrams, but a link repeats its bytes.
+    pub(super) fn handle_late_link_answer(&mut self, took: Duration, now: Instant) {
+        let is_clean_lan =
+            self.conditions.loss == 0.0 && self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0;
+        if is_clean_lan && self.lan_confirmed.is_some_and(|at| at + took < now) {
+            self.doubt_lan(took);
+        }
+    }
+
+    fn doubt_lan(&mut self, took: Duration) {
         let delay = self.conditions.delay.max(took.min(LAN_RTT_AND_IGNORED_DELAY.1));
         let queueing = delay.saturating_sub(self.conditions.shortest());
         self.conditions =
             NetworkConditions { delay, queueing, measured: delay, is_lan_doubtful: true, ..self.conditions };
-        LanVerdict::Doubtful
     }
 
     /// Handles an answer that has come after this many lost probes.

@@ -5,7 +5,9 @@ use std::ops::Bound::{Excluded, Unbounded};
 use std::time::{Duration, Instant};
 
 use super::check::LivenessCheckStage;
-use super::conditions::{LanVerdict, NetworkConditions, NetworkConditionsMeter, ROUND_TRIP_MAX};
+use super::conditions::{
+    LATE_FOR_LAN, LanVerdict, NetworkConditions, NetworkConditionsMeter, ROUND_TRIP_MAX,
+};
 use super::member::{
     MemberConnection, MemberConnectionKind, MemberLiveness, ProbedMember, UNANSWERED_DATAGRAMS_MAX,
 };
@@ -335,11 +337,17 @@ impl FailureDetector {
     }
 
     /// Handles a round trip that the application has measured on a link. It counts only while no datagram comes back: at the
-    /// start, without UDP, and on a network that drops most packets.
+    /// start, without UDP, on a network that drops most packets, and just after the end of a LAN.
     pub fn handle_round_trip(&mut self, took: Duration, now: Instant) {
         let is_timed = self.meter.measured.is_none() || now >= self.resumed + took;
         if is_timed && self.meter.measured.is_none_or(|at| now >= at + took.max(self.horizon)) {
             self.meter.handle_answer(took.min(ROUND_TRIP_MAX), None, now);
+        }
+        let is_probed = |it: &ProbedMember| {
+            it.health.is_live() && (1..OUT_OF_DIRECT_REACH_THRESHOLDS.0).contains(&it.misses)
+        };
+        if is_timed && took >= LATE_FOR_LAN && self.members.values().any(is_probed) {
+            self.meter.handle_late_link_answer(took, now);
         }
     }
 

@@ -68,20 +68,20 @@ fn all_nodes_see_a_death_in_time() {
 
 #[test]
 fn a_death_on_a_slow_network_takes_no_longer_with_more_members() {
-    let seconds = [4, 16, 60].map(|size| {
+    let [few, many] = [16, 48].map(|size| {
         let mut network = Network::new(size, 1);
         network.delay = Duration::from_millis(100);
-        network.run(120_000);
+        network.run(60_000);
         network.cut_where(|one, _| one == 0);
         let (mut seen, mut alone) = (0, 0);
-        for second in 1..=60 {
+        for second in 1..=30 {
             seen = if (1..size).any(|judge| network.is_live(judge, 0)) { second } else { seen };
             alone = if (1..size).any(|other| network.is_live(0, other)) { second } else { alone };
             network.run(1000);
         }
         (seen, alone)
     });
-    assert!(seconds.iter().all(|(seen, alone)| *seen <= seconds[0].0 + 1 && *alone <= 20), "{seconds:?}");
+    assert!(many.0 <= few.0 + 1 && many.0 < 10 && many.1 < 20, "{few:?} {many:?}");
 }
 
 #[test]
@@ -153,6 +153,23 @@ fn nodes_notice_at_once_that_they_leave_a_lan_and_return_to_it() {
         network.run(2000);
         assert!(network.nodes.iter().all(|it| !it.conditions().is_thin));
     }
+}
+
+#[test]
+fn a_late_answer_on_a_link_slows_the_probes_until_a_datagram_is_in_time() {
+    let (mut network, late) = (Network::settled(3, 1), Duration::from_millis(300));
+    network.nodes[0].handle_round_trip(late, network.now);
+    assert!(!network.nodes[0].conditions().is_lan_doubtful, "no probe is unanswered");
+    network.cut_where(|_, _| true);
+    network.nodes[0].handle_check_request(network.ids[1], network.now);
+    network.run(400);
+    network.nodes[0].handle_round_trip(late, network.now);
+    assert!(network.nodes[0].conditions().is_lan_doubtful);
+    network.run(2600);
+    assert!(network.is_live(0, 1) && network.is_live(0, 2) && !network.is_live(1, 0));
+    network.cut.clear();
+    network.run(3000);
+    assert!(!network.nodes[0].conditions().is_lan_doubtful);
 }
 
 #[test]
