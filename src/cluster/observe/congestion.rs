@@ -60,7 +60,9 @@ impl LinkCongestionDetector {
         let seconds = now.saturating_duration_since(late.first).as_secs().max(1);
         let rates =
             BytesByPurpose(std::array::from_fn(|at| sent.0[at].saturating_sub(late.sent.0[at]) / seconds));
-        (lasts && waited >= CONGESTION_DELAY_THRESHOLD).then_some(BottleneckLink { delay: late.delay, rates })
+        // Pings pass the send window, so its queue shows only in the messages.
+        let delay = if late.delay >= CONGESTION_DELAY_THRESHOLD { late.delay } else { waited };
+        (lasts && waited >= CONGESTION_DELAY_THRESHOLD).then_some(BottleneckLink { delay, rates })
     }
 }
 
@@ -93,6 +95,15 @@ mod tests {
         assert_eq!(verdict(full(), SECOND), Some(BottleneckLink { delay: SECOND, rates }));
         assert_eq!(verdict(full(), Duration::ZERO), None);
         assert_eq!(verdict(full().chain([(100, 20)]), SECOND), None, "the queue is gone");
+    }
+
+    #[test]
+    fn messages_that_wait_for_the_send_window_show_their_own_delay() {
+        let (mut congestion, start, sent) =
+            (LinkCongestionDetector::default(), clock::now(), BytesByPurpose::default());
+        (0..20)
+            .for_each(|second| congestion.handle_answer(Duration::ZERO, true, sent, start + SECOND * second));
+        assert_eq!(congestion.bottleneck(3 * SECOND, sent, start + 20 * SECOND).unwrap().delay, 3 * SECOND);
     }
 
     #[test]

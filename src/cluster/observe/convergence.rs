@@ -18,8 +18,8 @@ use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time that a change or a new path may take on a LAN before it is overdue. A slow network gets up to twice as much.
 pub const CONVERGENCE_PATIENCE: Duration = Duration::from_secs(5);
-/// The longest partition that only interrupts a convergence. A transfer can fill a thin link until the link breaks, and
-/// TCP needs half a minute to make a new one there.
+/// The longest partition that only interrupts a convergence. A thin link may break during a transfer, and
+/// TCP can need half a minute to make a new one there.
 const CATCH_UP_INTERRUPTION_MAX: Duration = Duration::from_secs(60);
 /// The precision of the age of missing changes.
 const LANE_MARK_EVERY: Duration = Duration::from_secs(1);

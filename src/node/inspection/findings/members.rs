@@ -157,8 +157,18 @@ impl HealthFindings<'_> {
         match known.state {
             ClusterState::Converged => {}
             ClusterState::CatchingUp => {
-                let advice = "Meanwhile, new subscriptions may miss messages. Only the lagging node sees the progress. If its number does not fall, check the load and the network.";
-                self.add(false, guide::CATCHING_UP, text, advice);
+                let effect = match known.lags.iter().any(|it| it.table == "retained")
+                    && known.lags.iter().all(|it| it.table != "routes")
+                {
+                    true => {
+                        "new subscribers may get older retained messages. A large one counts until all of it has arrived"
+                    }
+                    false => "new subscriptions may miss messages",
+                };
+                let advice = format!(
+                    "Meanwhile, {effect}. Only the lagging node sees the progress. If there is none, check the load and the network."
+                );
+                self.add(false, guide::CATCHING_UP, text, &advice);
             }
             ClusterState::Partitioned if self.all.iter().any(|it| it.critical) => {}
             ClusterState::Partitioned => {
