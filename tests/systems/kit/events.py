@@ -1,0 +1,102 @@
+"""Events on a shared channel, while each node sends a reading a second. `tests/simulation/disturbances.rs` describes them."""
+
+import math
+import os
+import random
+import time
+from collections.abc import Callable, Iterator
+from contextlib import closing
+
+from kit.contenders import RumorMq
+from kit.device import PUBLISH, Device
+from kit.mqtt import packet, text
+from kit.nodes import poll
+from kit.readings import Readings
+from kit.scenarios import Figures, Meter, delivery, paced
+
+# The seconds over which a share of the channel is taken.
+WINDOW = 30
+RETAIN = 1
+# An event takes one step in each second, and adds its own figures.
+Event = Callable[[RumorMq, Figures], Iterator[None]]
+
+
+def measure(cluster: RumorMq, name: str, seconds: float, patience: float) -> Figures:
+    """Plays an event. For `leave` and `newcomer`, the cluster has to be started on a LAN."""
+    if name == "newcomer":
+        retain(cluster, 1000, 5000)
+        poll(lambda: all_retain(cluster, 1000), patience, 1)
+        cluster.network.channel.act_as_lan(False)
+        time.sleep(WINDOW)
+    figures: Figures = {}
+    deaths, steps, offered = cluster.all_deaths(), EVENTS[name](cluster, figures), [sent_bytes(cluster)]
+    with closing(Readings("plant", is_persistent=True)) as flow:
+        flow.connect(cluster.hosts[1:], cluster.hosts[0])
+        for turn, _ in enumerate(paced(len(flow.sensors), seconds)):
+            if turn % len(flow.sensors) == 0:
+                next(steps, None)
+                offered.append(sent_bytes(cluster))
+            flow.publish()
+        for number in range(len(cluster.hosts)):
+            cluster.network.channel.unplug(number, False)
+        Meter(cluster).time_until(flow.is_complete, patience)
+        most = max(after - before for before, after in zip(offered, offered[WINDOW:], strict=False))
+        figures["offered_percent"] = 800 * most / WINDOW / (cluster.network.profile.bits_per_second or math.inf)
+        return figures | delivery(flow) | {"false_deaths": cluster.all_deaths() - deaths}
+
+
+def leave(cluster: RumorMq, _: Figures) -> Iterator[None]:
+    yield from wait(10)
+    cluster.network.channel.act_as_lan(False)
+
+
+def fades(cluster: RumorMq, _: Figures) -> Iterator[None]:
+    while True:
+        period, dead = random.randint(10, 20), random.randint(1, 4)
+        for is_dead, seconds in ((False, period - dead), (True, dead)):
+            for number in range(len(cluster.hosts)):
+                cluster.network.channel.unplug(number, is_dead)
+            yield from wait(seconds)
+
+
+def picture(cluster: RumorMq, figures: Figures) -> Iterator[None]:
+    return transfer(cluster, figures, lambda: retain(cluster, 1, 100_000), 1, 100_000 * (len(cluster.hosts) - 1))
+
+
+def newcomer(cluster: RumorMq, figures: Figures) -> Iterator[None]:
+    return transfer(cluster, figures, cluster.invite, 1000, 1000 * 5000)
+
+
+EVENTS: dict[str, Event] = {it.__name__: it for it in (leave, fades, picture, newcomer)}
+
+
+def transfer(cluster: RumorMq, figures: Figures, begin: Callable[[], None], messages: int, size: int) -> Iterator[None]:
+    """Waits until all nodes retain these messages. The copies are the bytes beyond those of the readings, divided by `size`."""
+    figures["transferred_after"], before = math.inf, sent_bytes(cluster)
+    yield from wait(WINDOW)
+    meter, began = Meter(cluster), sent_bytes(cluster)
+    begin()
+    while not all_retain(cluster, messages):
+        yield from wait(3)
+    figures["transferred_after"] = meter.elapsed()
+    figures["copies"] = (sent_bytes(cluster) - began - (began - before) * meter.elapsed() / WINDOW) / size
+
+
+def wait(seconds: int) -> list[None]:
+    return [None] * seconds
+
+
+def sent_bytes(cluster: RumorMq) -> int:
+    return sum(it["bytes"] for it in cluster.network.channel.sent())
+
+
+def retain(cluster: RumorMq, messages: int, size: int) -> None:
+    with closing(Device("camera", is_persistent=False)) as camera:
+        camera.connect(cluster.hosts[0])
+        for number in range(messages):
+            camera.send(packet(PUBLISH | RETAIN, text(f"pictures/{number}") + os.urandom(size)))
+        camera.subscribe("done", 0)
+
+
+def all_retain(cluster: RumorMq, messages: int) -> bool:
+    return all(f"\nrumormq_retained_messages {messages}\n".encode() in (it.get("/metrics") or b"") for it in reversed(cluster.nodes))
