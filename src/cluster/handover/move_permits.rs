@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::time::Duration;
 
 use rumormq_gossip::NodeName;
 use tokio::sync::Notify;
@@ -16,6 +17,8 @@ use crate::cluster::network::PathDelay;
 const CONCURRENT_SESSION_MOVES_MAX: usize = 128;
 /// The usual bytes of one move.
 const SESSION_MOVE_BYTES: usize = 1200;
+/// A quick path allows more moves than its burst: as many as it has round trips in this time.
+const SESSION_MOVES_ROUND_TRIP_BUDGET: Duration = Duration::from_secs(1);
 
 /// A semaphore for session moves, whose limit follows the room on the path.
 #[derive(Default)]
@@ -67,7 +70,8 @@ impl Handovers {
 }
 
 fn moves_within(delay: PathDelay) -> usize {
-    (delay.burst_bytes() / SESSION_MOVE_BYTES).max(1)
+    let round_trips = SESSION_MOVES_ROUND_TRIP_BUDGET.div_duration_f64(delay.round_trip + delay.repair);
+    (delay.burst_bytes() / SESSION_MOVE_BYTES).max(round_trips as usize)
 }
 
 impl Drop for SessionMovePermit {
@@ -80,18 +84,26 @@ impl Drop for SessionMovePermit {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use futures_util::FutureExt;
 
     use super::*;
+
+    #[test]
+    fn a_busy_lan_keeps_all_moves() {
+        let delay = PathDelay { stall: Duration::from_secs(10), ..PathDelay::default() };
+        assert!(moves_within(delay) >= CONCURRENT_SESSION_MOVES_MAX);
+    }
 
     #[test]
     fn a_thin_network_has_few_moves_and_serves_the_latest_client_first() {
         for (is_thin, most) in [(false, CONCURRENT_SESSION_MOVES_MAX), (true, 4)] {
             let (permits, delay) = (
                 Arc::<SessionMovePermits>::default(),
-                PathDelay { stall: Duration::from_secs(is_thin.into()), ..PathDelay::default() },
+                PathDelay {
+                    repair: Duration::from_secs(1),
+                    stall: Duration::from_secs(is_thin.into()),
+                    ..PathDelay::default()
+                },
             );
             let acquire = || Box::pin(permits.clone().acquire(move || delay));
             let mut held = Vec::from_iter(std::iter::from_fn(|| acquire().now_or_never()));
