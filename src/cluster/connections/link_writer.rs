@@ -14,15 +14,16 @@ use tokio::time::{sleep, sleep_until, timeout};
 
 use super::link::RemoteEnd;
 use super::link_source::{OutgoingFrameSource, WriteReplyExpectation};
+use super::wan_pacing::{WanWritePacer, pieces_at_rate, wan_coalescing_delay};
 use crate::cluster::Cluster;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Link;
 use crate::cluster::network::hop::{
     BACKGROUND_STREAM_PROTOCOL, CompressionWindow, HopWrite, HopWriteLimits, HopWriteSize,
-    LongFrameCongestionWindow, NON_URGENT_WRITE_BYTES_MAX, RelayedFrameDedupEncoder, SlowHopWriter,
+    NON_URGENT_WRITE_BYTES_MAX, RelayedFrameDedupEncoder, SlowHopWriter,
 };
 use crate::cluster::network::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
-use crate::cluster::network::link_state::{LinkTransport, is_slow};
+use crate::cluster::network::link_state::is_slow;
 use crate::cluster::network::window::{SendClass, SendDemand, SendGrant, SentPiece};
 use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::frame::{self, LinkFrame};
@@ -35,16 +36,10 @@ use crate::machine::clock;
 const COALESCE_WRITES_BELOW_BYTES: usize = 1000;
 /// The longest time for that within a site.
 const ANSWER_COALESCE_MAX: Duration = Duration::from_millis(25);
-/// A WAN link collects frames for two round trips, at most for this time.
-const CONGESTED_WRITE_DELAY_MAX: Duration = Duration::from_millis(250);
-/// The longest time for collecting frames under a steady flow of small writes. Each write in a row adds a twentieth.
-const STEADY_WRITE_COALESCE_MAX: Duration = Duration::from_millis(400);
 /// TCP needs about so many round trips to learn that a network has become slow.
 const TCP_ADAPTS_WITHIN_ROUND_TRIPS: u32 = 8;
 /// Most capacity that an idle link keeps in a buffer.
 const IDLE_LINK_BUFFER_CAPACITY_MAX: usize = 256 << 10;
-/// The header bytes of a network packet, and its most payload bytes.
-const PACKET_HEADER_AND_PAYLOAD_BYTES: (usize, usize) = (70, 1170);
 
 /// The writing end of a link.
 pub struct LinkWriter {
@@ -60,11 +55,7 @@ pub struct LinkWriter {
     part_size: HopWriteSize,
     /// When to ask the window again for room, unless the writer is woken before.
     ask_again: Option<Instant>,
-    /// The limit on the unconfirmed bytes of a long frame on a WAN link.
-    flight: LongFrameCongestionWindow,
-    /// Since when the next piece of such a frame waits, and whether it has waited in the last write.
-    held_since: Option<Instant>,
-    is_held: bool,
+    wan_pacer: WanWritePacer,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
     is_proven: bool,
     /// When the link last seemed to have left its LAN, until TCP has adapted.
@@ -84,9 +75,7 @@ impl LinkWriter {
         LinkWriter {
             packer: RelayedFrameDedupEncoder::new(RoutedHead::direct(link.incarnation_id.clone())),
             ask_again: None,
-            flight: LongFrameCongestionWindow::new(link.started),
-            held_since: None,
-            is_held: false,
+            wan_pacer: WanWritePacer::new(link.started),
             context: cluster.context.clone(),
             source: OutgoingFrameSource::new(cluster.sets.clone(), link, end),
             carrier,
@@ -252,8 +241,6 @@ impl LinkWriter {
         Ok(write)
     }
 
-    /// Packs the next write of a WAN link. Only long frames on TCP are paced: short ones have the flow control of
-    /// their streams, QUIC's own window follows the queue, and each ping may cost money.
     fn pack_for_site(
         &mut self,
         streams: &mut SlowHopWriter,
@@ -261,19 +248,10 @@ impl LinkWriter {
         out: &mut Vec<u8>,
         now: Instant,
     ) -> Result<HopWrite, LinkError> {
-        let link = &wan_link.link;
-        let is_paced = streams.has_long_frame_pending() && link.transport == LinkTransport::Tcp;
-        self.is_held = is_paced && self.flight.is_full(*link.proof.lock(), link.round_trip());
-        if self.is_held {
-            self.held_since.get_or_insert(now);
-        } else if is_paced {
-            wan_link.ping();
-        }
-        streams.encode(self.part_size, &link.passing, &mut self.source, now);
-        let mut write = streams.poll_write(streams.limits_of_encoded_size(self.is_held))?;
-        if is_paced && !self.is_held {
-            self.flight.handle_written(write.bytes.len(), now);
-        }
+        let is_held = self.wan_pacer.poll_hold(wan_link, streams.has_long_frame_pending(), now);
+        streams.encode(self.part_size, &wan_link.link.passing, &mut self.source, now);
+        let mut write = streams.poll_write(streams.limits_of_encoded_size(is_held))?;
+        self.wan_pacer.handle_packed(write.bytes.len(), now);
         wan_link.counters.plain.fetch_add(write.plain as u64, Ordering::Relaxed);
         *out = std::mem::take(&mut write.bytes);
         Ok(write)
@@ -282,8 +260,8 @@ impl LinkWriter {
     fn request_room(&mut self, classes: [bool; SendClass::ALL.len()], now: Instant) -> Option<SendGrant> {
         let link = &self.source.link;
         // The link's own shortest round trip may be that of a former network.
-        let shortest = link.pings.lock().network.shortest();
-        let grant = link.window.request(link.id, &link.wake, SendDemand { classes, shortest }, now);
+        let demand = SendDemand { classes, shortest: link.pings.lock().network.shortest() };
+        let grant = link.window.request(link.id, &link.wake, demand, now);
         self.ask_again = grant.err().flatten();
         grant.ok()
     }
@@ -323,26 +301,25 @@ impl LinkWriter {
         bytes: &[u8],
         content: BytesByPurpose,
     ) -> Result<(), LinkError> {
-        let wan_link = if let RemoteEnd::Site(wan_link) = &self.source.end { Some(wan_link) } else { None };
-        let (link, began) = (&self.source.link, wan_link.map(|_| clock::now()));
-        let rate = wan_link.and_then(|wan_link| wan_link.rate);
-        for piece in bytes.chunks(
-            rate.map_or(usize::MAX, |rate| (rate as usize / 10).max(PACKET_HEADER_AND_PAYLOAD_BYTES.1)),
-        ) {
-            let whole = piece.len()
-                + PACKET_HEADER_AND_PAYLOAD_BYTES.0 * piece.len().div_ceil(PACKET_HEADER_AND_PAYLOAD_BYTES.1);
-            let next = rate.map(|rate| clock::now() + Duration::from_secs_f64(whole as f64 / rate as f64));
+        let link = &self.source.link;
+        let RemoteEnd::Site(wan_link) = &self.source.end else {
+            write_with_timeout(write, link, bytes).await?;
+            link.sent.add_write(content, bytes.len());
+            return Ok(());
+        };
+        let began = clock::now();
+        for (piece, takes) in pieces_at_rate(bytes, wan_link.rate) {
+            let next = takes.map(|takes| clock::now() + takes);
             write_with_timeout(write, link, piece).await?;
             link.sent.add_write(content, piece.len());
-            wan_link.inspect(|wan_link| {
-                _ = wan_link.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed)
-            });
+            wan_link.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed);
             if let Some(next) = next {
                 sleep_until(next.into()).await;
             }
         }
-        if let Some((streams, began)) = self.streams.as_ref().filter(|_| !self.is_held).zip(began) {
-            let began = self.held_since.take().unwrap_or(began);
+        if let Some(streams) = &self.streams
+            && let Some(began) = self.wan_pacer.take_start_of_write(began)
+        {
             self.part_size.handle_written(streams.has_more(), clock::since(began));
         }
         Ok(())
@@ -359,20 +336,7 @@ impl LinkWriter {
             let may_wait = network.is_thin && is_small && !link.has_unsent.load(Ordering::Relaxed);
             return may_wait.then(|| (network.shortest() / 2).min(ANSWER_COALESCE_MAX));
         };
-        let (network, least) = (wan_link.conditions(), wan_link.gather());
-        if !is_small {
-            return Some(least);
-        }
-        // No send window slows down short messages for another site. So on a congested WAN link, the time for collecting
-        // frames starts at its maximum and shrinks gradually.
-        let before = if network.is_network_congested() { STEADY_WRITE_COALESCE_MAX } else { *steady };
-        let time = before.min(10 * network.shortest());
-        if !network.is_thin {
-            *steady -= *steady / 256;
-            return Some(least.max(time));
-        }
-        *steady = (before + STEADY_WRITE_COALESCE_MAX / 20).min(STEADY_WRITE_COALESCE_MAX);
-        Some((2 * network.shortest()).min(CONGESTED_WRITE_DELAY_MAX).max(time))
+        Some(wan_coalescing_delay(wan_link, is_small, steady))
     }
 }
 

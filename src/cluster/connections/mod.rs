@@ -24,6 +24,7 @@ mod site_review;
 mod site_status;
 mod topology;
 mod wan_link;
+mod wan_pacing;
 
 pub use endpoint::ClusterSockets;
 pub use site_review::LastSeenSiteTopology;
