@@ -12,6 +12,8 @@ const SUSTAINED_DELAY_SAMPLES: usize = 3;
 const MIN_RTT_WINDOW_SAMPLES: u32 = 1024;
 /// So many round trips in a row within a tenth of each other are those of a longer way. A queue is never that steady.
 const STEADY_RTT_SAMPLES: u32 = 24;
+/// A shortest round trip above this time may include a queue, until there are so many answers, or half as many equal ones.
+const DOUBTFUL_RTT_AND_SAMPLES: (Duration, u32) = (Duration::from_millis(300), 6);
 /// The number of probes that the estimate of the loss rests on.
 const LOSS_ESTIMATE_WINDOW_PROBES: f64 = 32.0;
 /// The network is strained if its queue is longer than half of its shortest round trip and this time.
@@ -50,6 +52,9 @@ pub struct NetworkConditions {
     /// Whether the last answer was too late for a LAN, and more are needed to tell a slower network from a busy processor.
     /// Meanwhile, `delay` and `queueing` are those of that answer.
     pub is_lan_doubtful: bool,
+    /// Whether the first answers were slow, and more are needed to tell a long way from a queue. A node that fills the network
+    /// meanwhile will never see its true round trip.
+    pub is_shortest_doubtful: bool,
 }
 
 impl NetworkConditions {
@@ -114,6 +119,12 @@ impl ProbeRoundTrips {
         self.least().is_some_and(|least| least < LAN_RTT_AND_IGNORED_DELAY.0)
     }
 
+    fn is_least_doubtful(&self) -> bool {
+        let ((long, samples), least) = (DOUBTFUL_RTT_AND_SAMPLES, self.least().unwrap_or_default());
+        let is_steady = self.steady.1 >= samples / 2 && self.steady.0 <= least + least / 10;
+        least > long && self.answers < samples && !is_steady
+    }
+
     fn least(&self) -> Option<Duration> {
         self.shortest.into_iter().flatten().min()
     }
@@ -171,6 +182,7 @@ impl NetworkConditionsMeter {
             (self.strained, self.conditions.is_thin) = (None, false);
         }
         self.all.handle_answer(took);
+        self.conditions.is_shortest_doubtful = self.all.is_least_doubtful();
         self.former_mean = self.mean.unwrap_or(took);
         self.mean = Some((7 * self.former_mean + took) / 8);
         self.recent.truncate(SUSTAINED_DELAY_SAMPLES - 1);

@@ -4,7 +4,7 @@ mod network;
 
 use std::collections::BTreeSet;
 use std::ops::Range;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use network::Network;
 
@@ -153,6 +153,26 @@ fn nodes_notice_at_once_that_they_leave_a_lan_and_return_to_it() {
         network.run(2000);
         assert!(network.nodes.iter().all(|it| !it.conditions().is_thin));
     }
+}
+
+#[test]
+fn a_long_first_round_trip_is_doubted_until_it_is_steady_or_sampled_enough() {
+    let doubts = |answers: &[u64]| {
+        let (mut meter, now) = (super::conditions::NetworkConditionsMeter::default(), Instant::now());
+        let doubt = |millis: &u64| {
+            meter.handle_answer(Duration::from_millis(*millis), None, now);
+            meter.conditions.is_shortest_doubtful
+        };
+        Vec::from_iter(answers.iter().map(doubt))
+    };
+    assert_eq!(doubts(&[1600, 1620, 1610]), [true, true, false], "a satellite");
+    assert_eq!(doubts(&[1400, 900, 250]), [true, true, false], "a queue that drains");
+    assert_eq!(
+        doubts(&[500, 1400, 1400, 1400, 900, 700]),
+        [true, true, true, true, true, false],
+        "one that stays"
+    );
+    assert_eq!(doubts(&[40]), [false]);
 }
 
 #[test]

@@ -49,10 +49,12 @@ pub async fn run(
 ) -> Result<(), LinkError> {
     let (began, dialled) = (clock::now(), accepts.is_some());
     let credentials = cluster.transport.credentials();
-    let mut greeted_as = None;
+    let (mut greeted_as, mut first_round_trip) = (None, None);
     let wire = Arc::new(TcpWireMeter::new(carrier.packets(), cluster.context.counters.wire_bytes.clone()));
     let shake = async {
         let theirs = exchange_preambles(&mut stream, &credentials).await?;
+        // The node that accepts has the other's preamble at once.
+        first_round_trip = dialled.then(|| clock::since(began));
         if theirs == LinkSecurityPreamble::INVITATION && !dialled {
             cluster.transport.handle_invited(stream, remote).await;
             return Ok(None);
@@ -90,12 +92,14 @@ pub async fn run(
     let mut reader = LinkReader::new(&cluster, &link, is_compressed);
     carrier.prepare(hello.site.name != own.site.name);
     let end = if hello.site.name == own.site.name {
-        // The handshake may be the only measurement so far. It takes one to three round trips, but counts as one: too
-        // short a guess would make all later round trips look like congestion.
-        cluster.transport.handle_round_trip(link.handshake);
+        // This may be the only measurement before the node's own traffic queues. A whole handshake takes up to three round
+        // trips, but counts as one: too short a guess would make all later ones look like congestion.
+        let round_trip = first_round_trip.unwrap_or(link.handshake);
+        cluster.transport.handle_round_trip(round_trip);
         let opened = cluster.handle_link_up(&own.incarnation_id, &hello, &link, gossip);
         cluster.transport.note_handshake(&hello, remote, dialled);
         let (peer, received) = opened?;
+        peer.gauge.lock().round_trips.handle_handshake(round_trip);
         cluster.transport.locator.handle_link(&hello, remote, dialled);
         cluster.transport.refresh_present_members(clock::now());
         reader.accept_frames_from(peer.clone(), received);

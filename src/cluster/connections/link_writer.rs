@@ -260,7 +260,12 @@ impl LinkWriter {
     fn request_room(&mut self, classes: [bool; SendClass::ALL.len()], now: Instant) -> Option<SendGrant> {
         let link = &self.source.link;
         // The link's own shortest round trip may be that of a former network.
-        let demand = SendDemand { classes, shortest: link.pings.lock().network.shortest() };
+        let network = link.pings.lock().network;
+        let demand = SendDemand {
+            classes,
+            shortest: network.shortest(),
+            is_shortest_doubtful: network.is_shortest_doubtful,
+        };
         let grant = link.window.request(link.id, &link.wake, demand, now);
         self.ask_again = grant.err().flatten();
         grant.ok()

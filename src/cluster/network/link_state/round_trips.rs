@@ -30,22 +30,30 @@ pub struct RoundTripEstimator {
     counted: Option<Instant>,
     /// The shortest round trip in the current period of `ROUND_TRIP_SAMPLES_PER_PERIOD` answers, and in the period before.
     shortest: [Option<Duration>; 2],
+    /// The round trip in the handshake of a new link, until that link's first answer.
+    of_handshake: Option<Duration>,
     smoothed: Duration,
     longest: Duration,
     published_ms: u16,
 }
 
 impl RoundTripEstimator {
+    /// Handles a time from a link's handshake that is at least one round trip. The first pings wait behind the initial exchange
+    /// of state. Taken for the round trip, their delay would allow a longer queue, and so confirm itself.
+    pub fn handle_handshake(&mut self, took: Duration) {
+        self.of_handshake = Some(took);
+    }
+
     pub fn handle_answer(&mut self, took: Duration, network: NetworkConditions, now: Instant) {
         // Answers in a burst or under congestion are not counted as samples, because all of them may have waited in a
         // queue.
         let counts = !network.is_thin && self.counted.is_none_or(|at| now >= at + SAMPLE_ROUND_TRIP_EVERY);
         self.counted = counts.then_some(now).or(self.counted);
         self.answers = self.answers.wrapping_add(u32::from(counts));
-        let [present, _] = self.shortest;
+        let ([present, _], least) = (self.shortest, took.min(self.of_handshake.take().unwrap_or(took)));
         match counts && self.answers.is_multiple_of(ROUND_TRIP_SAMPLES_PER_PERIOD) {
-            true => self.shortest = [Some(took), present],
-            false => self.shortest[0] = Some(present.map_or(took, |present| present.min(took))),
+            true => self.shortest = [Some(least), present],
+            false => self.shortest[0] = Some(present.map_or(least, |present| present.min(least))),
         }
         self.smoothed = if self.smoothed.is_zero() { took } else { (self.smoothed + took) / 2 };
         self.longest = took.max(self.longest * 7 / 8);
@@ -93,6 +101,7 @@ impl RoundTripEstimator {
     /// Returns the conditions on this path: those of `network`, but with the path's own round trip if that is clearly
     /// longer. `guess` stands for the round trip until the first answer.
     pub fn conditions(&self, network: NetworkConditions, guess: Duration) -> NetworkConditions {
+        let guess = guess.min(self.of_handshake.unwrap_or(guess));
         let own = if self.smoothed.is_zero() { guess } else { self.shortest() };
         let margin = if self.is_measured() { FAST } else { UNMEASURED_PATH_ROUND_TRIP };
         if own <= 2 * network.delay + margin || network.is_thin && !self.is_measured() {
@@ -114,6 +123,18 @@ mod tests {
             let mut path = RoundTripEstimator::default();
             (0..answers).for_each(|at| path.handle_answer(ms(took), lan, began + ms(1000 * at)));
             assert_eq!(path.conditions(lan, ms(took)).delay, ms(delay), "{answers} answers after {took} ms");
+        }
+    }
+
+    #[test]
+    fn pings_behind_a_backlog_do_not_lengthen_the_round_trip_of_the_handshake() {
+        let (ms, began) = (Duration::from_millis, Instant::now());
+        let network = NetworkConditions { delay: ms(200), ..NetworkConditions::default() };
+        let mut path = RoundTripEstimator::default();
+        path.handle_handshake(ms(300));
+        for at in 0..8 {
+            assert_eq!(path.conditions(network, ms(1500)), network);
+            path.handle_answer(ms(7000), network, began + ms(1000 * at));
         }
     }
 }

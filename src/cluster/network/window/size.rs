@@ -36,13 +36,13 @@ pub(super) struct WindowSize {
 struct WindowRound {
     began: Instant,
     most_used: usize,
-    /// The allowed time divided by the time that the quickest answer took, and that answer's time in queues.
-    quickest: (f64, Duration),
+    /// The time that the quickest answer took, and the shortest round trip of its path.
+    quickest: (Duration, Duration),
 }
 
 impl WindowRound {
     fn new(began: Instant) -> WindowRound {
-        WindowRound { began, most_used: 0, quickest: (0.0, Duration::ZERO) }
+        WindowRound { began, most_used: 0, quickest: (Duration::MAX, Duration::ZERO) }
     }
 }
 
@@ -71,21 +71,25 @@ impl WindowSize {
 
     /// Handles the answer to a ping that has left at `asked`, on a path with the round trip `shortest`.
     pub fn handle_answer(&mut self, asked: Instant, took: Duration, shortest: Duration, now: Instant) {
-        let room = (3 * shortest + TARGET_QUEUEING_DELAY).div_duration_f64(took);
-        if room > self.round.quickest.0 {
-            self.round.quickest = (room, took.saturating_sub(shortest));
-        }
+        self.round.quickest = self.round.quickest.min((took, shortest));
         self.misses = 0;
         if asked < self.round.began {
             return;
         }
-        let WindowRound { most_used, quickest: (room, queueing), .. } =
+        let WindowRound { most_used, quickest: (took, shortest), .. } =
             std::mem::replace(&mut self.round, WindowRound::new(now));
-        (self.queueing, self.is_congested) = (queueing.min(QUEUEING_DELAY_MAX), room < 1.0);
+        let room = (3 * shortest + TARGET_QUEUEING_DELAY).div_duration_f64(took);
+        (self.queueing, self.is_congested) =
+            (took.saturating_sub(shortest).min(QUEUEING_DELAY_MAX), room < 1.0);
         // A step goes half of the way, because its effect shows only one round trip later.
         let factor = if self.is_congested { 0.7 } else { f64::midpoint(1.0, room).clamp(1.125, 2.0) };
         let most = (2 * most_used).clamp(INITIAL_WINDOW_BYTES, WINDOW_BYTES_MAX);
         self.bytes = ((self.bytes as f64 * factor) as usize).clamp(WINDOW_BYTES_MIN, most);
+    }
+
+    /// Handles that the shortest round trip is not known, so that no answer can show a queue.
+    pub fn handle_doubt(&mut self) {
+        (self.bytes, self.is_congested) = (WINDOW_BYTES_MIN, true);
     }
 
     /// Handles that an answer is overdue.

@@ -36,7 +36,11 @@ fn run((bytes_a_second, millis): (f64, u64), senders: &[Sender]) -> (Vec<f64>, D
         }
         for (link, sender) in (0..).zip(senders) {
             let class = if let Sender::Slow(class) = sender { *class } else { SendClass::Messages };
-            let demand = SendDemand { classes: SendClass::ALL.map(|it| it == class), shortest };
+            let demand = SendDemand {
+                classes: SendClass::ALL.map(|it| it == class),
+                shortest,
+                is_shortest_doubtful: false,
+            };
             for _ in 0..4 {
                 let Some(grant) = window.poll_grant(link, demand, now) else { break };
                 window.handle_written(link, SentPiece { class, bytes: grant.bytes, has_ping: true }, now);

@@ -55,6 +55,8 @@ pub struct SendDemand {
     pub classes: [bool; SendClass::ALL.len()],
     /// The link's round trip without queues.
     pub shortest: Duration,
+    /// Whether that round trip may include a queue. The window then keeps its least size, so that the queue can drain.
+    pub is_shortest_doubtful: bool,
 }
 
 /// The permission for one write.
@@ -163,6 +165,9 @@ impl SendWindow {
 
     /// Handles the traffic that waits on a link, and returns the link's grant if its turn has come.
     pub fn poll_grant(&mut self, id: u64, demand: SendDemand, now: Instant) -> Option<SendGrant> {
+        if demand.is_shortest_doubtful {
+            self.size.handle_doubt();
+        }
         let link = self.links.entry(id).or_default();
         (link.shortest, link.is_writing) = (demand.shortest, false);
         for (since, waits) in link.waiting.iter_mut().zip(demand.classes) {
