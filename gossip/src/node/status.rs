@@ -88,6 +88,11 @@ impl Node {
         self.members.iter().map(status).collect()
     }
 
+    /// Returns whether only third nodes have mentioned an incarnation, and so recently that its heartbeats may be on their way.
+    pub fn is_just_mentioned(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
+        self.members.get(incarnation_id).is_some_and(|member| member.state.is_none() && member.is_new(now))
+    }
+
     /// Returns whether an incarnation, or a later one of its node, is known to have left for good.
     pub fn has_left(&self, incarnation_id: &IncarnationId) -> bool {
         self.departed.has_left(incarnation_id)

@@ -62,6 +62,8 @@ impl ReplicatedSets {
         let converged_since = replication.note_convergence(now);
         let node = &replication.node;
         let mut members = node.members(now);
+        // On a slow network, a node that has just started would be shown as dead for a moment.
+        members.retain(|it| !node.is_just_mentioned(&it.replica, now));
         for member in &mut members {
             let relay = self
                 .context
