@@ -4,22 +4,26 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
+use rumormq_gossip::probe::NetworkConditions;
 
 use super::dial_host::{dial_host, dial_missing, dial_node};
 use crate::cluster::network::addresses::MDNS_SEED;
-use crate::cluster::network::dialer::{DialOutcome, NodeDialTarget, SEED_DIAL_STATUS};
+use crate::cluster::network::dialer::{
+    DialOutcome, DialTargetStatus, DialUrgency, NodeDialTarget, SEED_DIAL_STATUS,
+};
 use crate::cluster::network::link_state::LinkTransport;
+use crate::cluster::network::window::{DialTurns, SendClass};
 use crate::cluster::transport::{DialPlan, MemberDialTarget};
 use crate::cluster::{Cluster, wakeups};
 use crate::machine::{clock, spawn};
 use crate::thin::{CollectBTree, SmallCodeSort};
 
-/// The time between two attempts to find any of the missing members. A slow network adds to it.
+/// The time between two attempts to find any of the missing members.
 const MISSING_MEMBER_DIAL_EVERY: Duration = Duration::from_secs(10);
 
 /// The timers that decide when to dial seeds and missing members.
-#[derive(Default)]
 pub struct DialTimers {
+    turns: DialTurns,
     /// Since when this node has reached no other site, and since when it has lacked a member.
     since: [Option<Instant>; 2],
     /// When to try the next address of a missing member, and the number of such attempts so far.
@@ -28,12 +32,17 @@ pub struct DialTimers {
 }
 
 impl DialTimers {
+    pub fn new(cluster: &Cluster) -> DialTimers {
+        let turns = DialTurns::new(cluster.context.window.clone(), cluster.transport.topology_due().clone());
+        DialTimers { turns, since: [None; 2], next_search: None, searches: 0 }
+    }
+
     /// Begins the attempts that are due. Returns when to look again, unless the topology changes before.
     pub fn review(&mut self, cluster: &Arc<Cluster>, now: Instant) -> Option<Instant> {
         let Cluster { context, transport, sets, .. } = &**cluster;
         sets.with_replication(now, |it| transport.review_links(&mut it.node, now));
         transport.locator.redirect_gossip();
-        transport.dialer().set_pause(transport.conditions().pause());
+        let network = transport.conditions();
         let members = transport.members_to_dial(&sets.node(), now);
         transport.dialer().forget(|name| members.contains_key(name));
         let mut members = Vec::from_iter(members);
@@ -46,7 +55,11 @@ impl DialTimers {
             (!(is_heard && has_data), transport.dialer().failures(name), !is_heard, !has_data)
         });
         let lacks_link = !members.is_empty();
-        members.into_iter().for_each(|(name, member)| dial_member(cluster, name, member, now));
+        let (urgent, others): (Vec<_>, Vec<_>) =
+            members.into_iter().partition(|(_, it)| class_of(it.status) == SendClass::Control);
+        for (name, member) in urgent {
+            self.dial_member(cluster, name, member, network, now);
+        }
 
         // A node that reaches all members needs no seeds. A node without links also tries the members that it knew.
         let is_cut_off = context.sites.round_trip().is_zero() && context.sites.wan_links().is_empty();
@@ -57,82 +70,108 @@ impl DialTimers {
             self.since.map(|since| now.saturating_duration_since(since.unwrap_or(now)));
         if let Some(seeds) = transport.seeds_to_dial(cut_off_for, lacking_for) {
             transport.dialer().retain_seeds(&seeds);
-            seeds.into_iter().for_each(|seed| dial_seed(cluster, seed, now));
+            seeds.into_iter().for_each(|seed| self.dial_seed(cluster, seed, network, now));
+        }
+        for (name, member) in others {
+            self.dial_member(cluster, name, member, network, now);
         }
         let is_waiting = lacks_link || is_lacking || is_cut_off && context.has_sites();
-        self.seek(cluster, now);
+        self.seek(cluster, network, now);
         wakeups::earliest([
             transport.dialer().poll_timeout(now),
             is_waiting.then(|| wakeups::next_waiting_tick(now)),
-            self.next_search,
+            self.next_search.filter(|at| now < *at),
+            self.turns.finish(network, now),
         ])
     }
 
     /// Tries the addresses of the missing members in turn. The traffic does not grow with their number.
-    fn seek(&mut self, cluster: &Arc<Cluster>, now: Instant) {
+    fn seek(&mut self, cluster: &Arc<Cluster>, network: NetworkConditions, now: Instant) {
         if self.next_search.is_some_and(|at| now < at) {
             return;
         }
         let mut sought = cluster.transport.missing_member_addresses();
-        let next = (!sought.is_empty())
-            .then(|| now + MISSING_MEMBER_DIAL_EVERY + 32 * cluster.transport.conditions().pause());
-        if std::mem::replace(&mut self.next_search, next).and(next).is_some() {
+        if self.next_search.is_some() && !sought.is_empty() {
+            if !self.turns.take(SendClass::Background, network, now) {
+                return;
+            }
             let (name, host) = sought.swap_remove(self.searches % sought.len());
             self.searches += 1;
+            self.next_search = Some(now + MISSING_MEMBER_DIAL_EVERY);
             spawn(dial_missing(cluster.clone(), name, host));
+        } else {
+            self.next_search = (!sought.is_empty()).then(|| now + MISSING_MEMBER_DIAL_EVERY);
         }
+    }
+
+    fn dial_seed(&mut self, cluster: &Arc<Cluster>, seed: String, network: NetworkConditions, now: Instant) {
+        let target = NodeDialTarget::Seed(seed.clone());
+        let take_room = || self.turns.take(class_of(SEED_DIAL_STATUS), network, now);
+        let Some(turn) = cluster.transport.dialer().begin(&target, SEED_DIAL_STATUS, network, take_room, now)
+        else {
+            return;
+        };
+        let cluster = cluster.clone();
+        spawn(async move {
+            let outcome = match &*seed {
+                MDNS_SEED => DialOutcome::Failed(
+                    "no node with this cookie has answered on the local network".to_owned(),
+                ),
+                host => dial_host(&cluster, host, turn).await,
+            };
+            // An address that leads to this node is not given up if it was another member's: that member is still expected.
+            let config = &cluster.context.config;
+            let itself = outcome == DialOutcome::Itself
+                && (config.seeds.contains(&seed) || !config.addressing.announces);
+            cluster.transport.dialer().note_outcome(seed, outcome);
+            cluster.transport.dialer().end(&target, clock::since(now), itself);
+            cluster.transport.wake_topology_task();
+        });
+    }
+
+    fn dial_member(
+        &mut self,
+        cluster: &Arc<Cluster>,
+        name: NodeName,
+        MemberDialTarget { address, status, plan }: MemberDialTarget,
+        network: NetworkConditions,
+        now: Instant,
+    ) {
+        let target = NodeDialTarget::Member(name.clone());
+        let take_room = || self.turns.take(class_of(status), network, now);
+        let Some(_) = cluster.transport.dialer().begin(&target, status, network, take_room, now) else {
+            return;
+        };
+        let mut candidates = cluster.transport.locator.book().candidates(&name, address);
+        candidates
+            .extend(cluster.transport.hints_of(&name).worked.first().filter(|it| !candidates.contains(it)));
+        let cluster = cluster.clone();
+        spawn(async move {
+            let is_answered = || cluster.context.is_answered(&name, now);
+            let is_wanted = || match plan {
+                DialPlan::Change(to) => {
+                    cluster.context.peers.link_to(&name).is_none_or(|link| link.transport != to)
+                }
+                _ => !is_answered(),
+            };
+            let outcome = dial_node(&cluster, &name, &candidates, plan, is_wanted).await;
+            if let (DialPlan::Change(LinkTransport::Quic), DialOutcome::Failed(_)) = (plan, &outcome)
+                && is_wanted()
+                && is_answered()
+                && let Some(address) = candidates.first()
+            {
+                cluster.transport.warn_quic_blocked(&name, *address);
+            }
+            cluster.transport.dialer().end(&target, clock::since(now), outcome == DialOutcome::Itself);
+            cluster.transport.wake_topology_task();
+        });
     }
 }
 
-fn dial_seed(cluster: &Arc<Cluster>, seed: String, now: Instant) {
-    let target = NodeDialTarget::Seed(seed.clone());
-    let Some(turn) = cluster.transport.dialer().begin(&target, SEED_DIAL_STATUS, now) else { return };
-    let cluster = cluster.clone();
-    spawn(async move {
-        let outcome = match &*seed {
-            MDNS_SEED => {
-                DialOutcome::Failed("no node with this cookie has answered on the local network".to_owned())
-            }
-            host => dial_host(&cluster, host, turn).await,
-        };
-        // An address that leads to this node is not given up if it was another member's: that member is still expected.
-        let config = &cluster.context.config;
-        let itself =
-            outcome == DialOutcome::Itself && (config.seeds.contains(&seed) || !config.addressing.announces);
-        cluster.transport.dialer().note_outcome(seed, outcome);
-        cluster.transport.dialer().end(&target, clock::since(now), itself);
-        cluster.transport.wake_topology_task();
-    });
-}
-
-fn dial_member(
-    cluster: &Arc<Cluster>,
-    name: NodeName,
-    MemberDialTarget { address, status, plan }: MemberDialTarget,
-    now: Instant,
-) {
-    let target = NodeDialTarget::Member(name.clone());
-    let Some(_) = cluster.transport.dialer().begin(&target, status, now) else { return };
-    let mut candidates = cluster.transport.locator.book().candidates(&name, address);
-    candidates.extend(cluster.transport.hints_of(&name).worked.first().filter(|it| !candidates.contains(it)));
-    let cluster = cluster.clone();
-    spawn(async move {
-        let is_answered = || cluster.context.is_answered(&name, now);
-        let is_wanted = || match plan {
-            DialPlan::Change(to) => {
-                cluster.context.peers.link_to(&name).is_none_or(|link| link.transport != to)
-            }
-            _ => !is_answered(),
-        };
-        let outcome = dial_node(&cluster, &name, &candidates, plan, is_wanted).await;
-        if let (DialPlan::Change(LinkTransport::Quic), DialOutcome::Failed(_)) = (plan, &outcome)
-            && is_wanted()
-            && is_answered()
-            && let Some(address) = candidates.first()
-        {
-            cluster.transport.warn_quic_blocked(&name, *address);
-        }
-        cluster.transport.dialer().end(&target, clock::since(now), outcome == DialOutcome::Itself);
-        cluster.transport.wake_topology_task();
-    });
+/// Returns the class of a dial in the send window. A dial can wait if its node is reached already, or seems to be dead.
+fn class_of(status: DialTargetStatus) -> SendClass {
+    match status.urgency {
+        DialUrgency::Seed | DialUrgency::Live => SendClass::Control,
+        DialUrgency::Reached | DialUrgency::Dead => SendClass::Background,
+    }
 }

@@ -18,7 +18,7 @@ const TOPOLOGY_REVIEW_PAUSE_PER_PEER: Duration = Duration::from_millis(2);
 /// Reviews the topology whenever it changes, until the node ends.
 pub async fn follow_topology(cluster: Arc<Cluster>) {
     let Cluster { context, transport, sets, paths, .. } = &*cluster;
-    let (mut changes, mut dialing) = (context.changes.subscribe(), DialTimers::default());
+    let (mut changes, mut dialing) = (context.changes.subscribe(), Some(DialTimers::new(&cluster)));
     let note_every =
         (context.config.gossip.forget_after / 4).clamp(BUSY_JOB_TICK_EVERY, MEMBER_LAST_SEEN_UPDATE_EVERY);
     loop {
@@ -28,7 +28,8 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
         transport.serve_if_synced(&sets.node(), ACCESS_CONTROL_SET, now);
         let is_synced = sets.has_learnt_withdrawals() && transport.was_synced();
         transport.refresh_present_members(now);
-        let next_dial = if transport.has_ended() { None } else { dialing.review(&cluster, now) };
+        dialing.take_if(|_| transport.has_ended());
+        let next_dial = dialing.as_mut().and_then(|it| it.review(&cluster, now));
         let due = earliest([
             next_publication,
             next_dial,
@@ -44,7 +45,7 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
         tokio::select! {
             biased;
             _ = changes.changed() => {}
-            () = transport.topology_due() => {}
+            () = transport.topology_due().notified() => {}
             () = tokio::time::sleep_until(due.into()) => {}
         }
         if clock::now() < rested {

@@ -69,7 +69,7 @@ pub struct ClusterTransport {
     /// held.
     known_peers: Mutex<KnownPeers>,
     identity_changed: Notify,
-    topology_due: Notify,
+    topology_due: Arc<Notify>,
     /// The keys and values that this node publishes to all sites. No other lock is taken while this is held.
     announced: Mutex<std::collections::BTreeMap<String, String>>,
     /// The UDP socket, from the start of the node on.
@@ -106,7 +106,7 @@ impl ClusterTransport {
             dialer: NodeDialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
             known_peers: Mutex::new(known_peers),
             identity_changed: Notify::new(),
-            topology_due: Notify::new(),
+            topology_due: Arc::default(),
             demand: DirectLinkDemand::default(),
             secrets: RwLock::new(LinkSecrets::new(&config.cluster, keys, tls)),
             handshakes: Handshakes::new(HANDSHAKES_MAX.min(crate::machine::untrusted_sockets_per_port())),
@@ -260,9 +260,9 @@ impl ClusterTransport {
         self.topology_due.notify_one();
     }
 
-    /// Waits for [`ClusterTransport::wake_topology_task`].
-    pub(super) async fn topology_due(&self) {
-        self.topology_due.notified().await;
+    /// Returns the signal of [`ClusterTransport::wake_topology_task`].
+    pub(super) fn topology_due(&self) -> &Arc<Notify> {
+        &self.topology_due
     }
 
     /// Keeps the UDP socket until the node ends, and returns it.

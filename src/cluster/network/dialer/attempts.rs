@@ -87,9 +87,8 @@ impl DialAttempts {
         }
     }
 
-    /// Records the start of an attempt that may take up to `limit`, and returns the number of earlier attempts. Returns
-    /// `None` if no attempt is due.
-    pub fn begin(&mut self, status: DialTargetStatus, limit: Duration, now: Instant) -> Option<usize> {
+    /// Handles the present facts about the target, and returns whether an attempt is due.
+    pub fn is_due(&mut self, status: DialTargetStatus, now: Instant) -> bool {
         // When the target has become easier to reach, earlier failures do not count.
         if status.urgency > self.urgency || (status.heard && !self.heard) {
             self.failures = 0;
@@ -97,14 +96,15 @@ impl DialAttempts {
             self.not_before = now + status.courtesy;
         }
         (self.urgency, self.heard) = (status.urgency, status.heard);
+        self.running <= u32::from(status.held) && now >= self.due()
+    }
 
-        if self.running > u32::from(status.held) || now < self.due() {
-            return None;
-        }
+    /// Records the start of an attempt that may take up to `limit`, and returns the number of earlier attempts.
+    pub fn begin(&mut self, limit: Duration, now: Instant) -> usize {
         self.running += 1;
         self.count += 1;
         self.not_before = now + limit;
-        Some(self.count - 1)
+        self.count - 1
     }
 
     /// Handles the end of an attempt, which failed or became a link that has ended. It had begun `lasted` ago. `jitter`
@@ -156,6 +156,12 @@ mod tests {
         DialTargetStatus { urgency, heard, held: false, courtesy: Duration::ZERO }
     }
 
+    impl DialAttempts {
+        fn try_begin(&mut self, status: DialTargetStatus, now: Instant) -> Option<usize> {
+            self.is_due(status, now).then(|| self.begin(LIMIT, now))
+        }
+    }
+
     /// Checks every 100 ms, with attempts that fail at once. Returns the times of the attempts in milliseconds.
     fn attempts(
         attempts: &mut DialAttempts,
@@ -166,7 +172,7 @@ mod tests {
         let mut begun = Vec::new();
         for ms in (0..=until_ms).step_by(100) {
             let now = start + Duration::from_millis(ms);
-            if attempts.begin(status(ms), LIMIT, now).is_some() {
+            if attempts.try_begin(status(ms), now).is_some() {
                 begun.push(ms);
                 attempts.end(Duration::ZERO, false, 1.0, now);
             }
@@ -201,15 +207,15 @@ mod tests {
             DialTargetStatus { held: true, ..target(DialUrgency::Live, true) },
         );
         let mut attempts = DialAttempts::new(free, start);
-        assert!(attempts.begin(free, LIMIT, start).is_some());
-        assert_eq!(attempts.begin(free, LIMIT, start + LIMIT), None, "it is under way");
-        assert!(attempts.begin(held, LIMIT, start + LIMIT).is_some(), "it is a link");
-        assert_eq!(attempts.begin(held, LIMIT, start + 2 * LIMIT), None);
+        assert!(attempts.try_begin(free, start).is_some());
+        assert_eq!(attempts.try_begin(free, start + LIMIT), None, "it is under way");
+        assert!(attempts.try_begin(held, start + LIMIT).is_some(), "it is a link");
+        assert_eq!(attempts.try_begin(held, start + 2 * LIMIT), None);
         attempts.end(STABLE_LINK_AGE * 2, false, 1.0, start + 2 * LIMIT);
         attempts.end(Duration::ZERO, false, 1.25, start + 2 * LIMIT);
         assert!(!attempts.is_running());
-        assert_eq!(attempts.begin(free, LIMIT, start + 2 * LIMIT + Duration::from_millis(124)), None);
-        assert!(attempts.begin(free, LIMIT, start + 2 * LIMIT + Duration::from_millis(125)).is_some());
+        assert_eq!(attempts.try_begin(free, start + 2 * LIMIT + Duration::from_millis(124)), None);
+        assert!(attempts.try_begin(free, start + 2 * LIMIT + Duration::from_millis(125)).is_some());
     }
 
     #[test]
@@ -220,12 +226,12 @@ mod tests {
             ..target(DialUrgency::Live, heard)
         };
         let mut attempts = DialAttempts::new(courteous(false), start);
-        assert_eq!(attempts.begin(courteous(false), LIMIT, start + Duration::from_millis(400)), None);
+        assert_eq!(attempts.try_begin(courteous(false), start + Duration::from_millis(400)), None);
         assert_eq!(
-            attempts.begin(courteous(true), LIMIT, start + Duration::from_millis(500)),
+            attempts.try_begin(courteous(true), start + Duration::from_millis(500)),
             None,
             "it came back"
         );
-        assert!(attempts.begin(courteous(true), LIMIT, start + Duration::from_millis(1000)).is_some());
+        assert!(attempts.try_begin(courteous(true), start + Duration::from_millis(1000)).is_some());
     }
 }

@@ -1,4 +1,4 @@
-//! Decides when to dial each seed and member. On a slow network, it spaces the attempts out.
+//! Decides when to dial each seed and member.
 
 mod attempts;
 
@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
+use rumormq_gossip::probe::NetworkConditions;
 
 use crate::machine::clock;
 use attempts::DialAttempts;
@@ -14,8 +15,8 @@ pub use attempts::{DialTargetStatus, DialUrgency};
 
 /// Longest time for a connection to open.
 pub const DIAL_CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
-/// Attempts to dial are not spaced out if the network's pause for background traffic is shorter than this.
-const DIAL_PACING_THRESHOLD: Duration = Duration::from_millis(20);
+/// This much of the network's pause for background traffic does not lengthen the wait after a failure, so a LAN adds nothing.
+const IGNORED_NETWORK_PAUSE: Duration = Duration::from_millis(20);
 
 /// The result of an attempt to dial a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,9 +35,6 @@ pub struct NodeDialer {
     targets: Mutex<BTreeMap<NodeDialTarget, DialAttempts>>,
     /// The result of the last attempt at each seed. It has its own lock, and no other lock is taken while that is held.
     outcomes: Mutex<BTreeMap<String, DialOutcome>>,
-    /// The least time between two attempts at members, and the time of the last one. No other lock is taken while this
-    /// is held.
-    pace: Mutex<(Duration, Option<Instant>)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,11 +54,7 @@ impl NodeDialer {
         let targets = seeds
             .iter()
             .map(|seed| (NodeDialTarget::Seed(seed.clone()), DialAttempts::new(SEED_DIAL_STATUS, now)));
-        NodeDialer {
-            targets: Mutex::new(targets.collect()),
-            outcomes: Mutex::default(),
-            pace: Mutex::default(),
-        }
+        NodeDialer { targets: Mutex::new(targets.collect()), outcomes: Mutex::default() }
     }
 
     /// Returns whether there is no other node to wait for: there are no seeds, or all of them are this node.
@@ -82,42 +76,24 @@ impl NodeDialer {
     }
 
     /// Records the start of an attempt to dial `target`, and returns the number of earlier attempts. Returns `None` if
-    /// no attempt is due.
+    /// no attempt is due, or if `take_room` then gets no room in the send window.
     pub(crate) fn begin(
         &self,
         target: &NodeDialTarget,
         status: DialTargetStatus,
+        network: NetworkConditions,
+        take_room: impl FnOnce() -> bool,
         now: Instant,
     ) -> Option<usize> {
         let mut targets = self.targets.lock();
         let attempts = targets.entry(target.clone()).or_insert_with(|| DialAttempts::new(status, now));
-        let (pause, last) = &mut *self.pace.lock();
-        attempts.pause = *pause;
-        match target {
-            NodeDialTarget::Seed(_) => attempts.begin(status, DIAL_CONNECT_TIMEOUT, now),
-            NodeDialTarget::Member(_) if last.is_some_and(|at| now < at + *pause) => None,
-            NodeDialTarget::Member(_) => {
-                attempts.begin(status, DIAL_CONNECT_TIMEOUT, now).inspect(|_| *last = Some(now))
-            }
-        }
-    }
-
-    /// Sets the least time between attempts to dial members, from the network's `pause` for background traffic. It is
-    /// zero on a fast network.
-    pub(crate) fn set_pause(&self, pause: Duration) {
-        self.pace.lock().0 = 2 * pause.saturating_sub(DIAL_PACING_THRESHOLD);
+        attempts.pause = 2 * network.pause().saturating_sub(IGNORED_NETWORK_PAUSE);
+        (attempts.is_due(status, now) && take_room()).then(|| attempts.begin(DIAL_CONNECT_TIMEOUT, now))
     }
 
     /// Returns the next time at which an attempt may become due.
     pub(crate) fn poll_timeout(&self, now: Instant) -> Option<Instant> {
-        let (pause, last) = *self.pace.lock();
-        self.targets
-            .lock()
-            .values()
-            .map(DialAttempts::due)
-            .chain(last.map(|at| at + pause))
-            .filter(|at| *at > now)
-            .min()
+        self.targets.lock().values().map(DialAttempts::due).filter(|at| *at > now).min()
     }
 
     /// Returns whether a member is being dialled.

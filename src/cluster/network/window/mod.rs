@@ -12,13 +12,16 @@
 //! | `turns` | is the pure state machine: it counts the bytes in flight, and chooses the link and the class that go next |
 //! | `size` | adjusts the limit to the queue that answers show |
 //! | `shared` | lets the writers of all links use one state machine, and wakes them |
+//! | `dials` | lets handshakes take turns with the links |
 
+mod dials;
 mod shared;
 mod size;
 #[cfg(test)]
 mod tests;
 mod turns;
 
+pub use dials::DialTurns;
 pub use shared::SharedSendWindow;
 pub use size::PACKET_PAYLOAD_BYTES;
 pub use turns::{SendClass, SendDemand, SendGrant, SentPiece};

@@ -45,6 +45,11 @@ impl SharedSendWindow {
         })
     }
 
+    /// Handles a dial for which the sender `id` has a grant. The sender has to [request](SharedSendWindow::request) again afterwards.
+    pub(super) fn handle_dial(&self, id: u64, class: SendClass, now: Instant) {
+        self.0.lock().window.handle_dial(id, class, now);
+    }
+
     /// Returns whether a write of this length has to end with a ping.
     pub fn needs_ping(&self, bytes: usize, is_question: bool) -> bool {
         self.0.lock().window.needs_ping(bytes, is_question)

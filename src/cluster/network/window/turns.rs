@@ -11,6 +11,9 @@ const PIECE_BYTES_MAX: usize = 56 * PACKET_PAYLOAD_BYTES;
 const WRITE_OVERHEAD_BYTES: usize = 150;
 /// A shorter write needs no ping, whose answer would cost nearly as much. It counts for one round trip.
 const PINGED_WRITE_BYTES_MIN: usize = 512;
+/// The bytes of a handshake, or of the repeated SYNs of a dial that gets no answer, and the round trips that either takes.
+const DIAL_BYTES: usize = PACKET_PAYLOAD_BYTES;
+const DIAL_ROUND_TRIPS: u32 = 4;
 /// The least bytes that a link with prompt answers may have in flight outside the window.
 const PROMPT_LINK_BYTES_MIN: usize = 8 << 10;
 /// An answer is overdue after this time plus four round trips.
@@ -22,13 +25,13 @@ const BACKGROUND_EXTRA_WAIT: Duration = Duration::from_secs(1);
 /// The kinds of traffic, in the order in which they get room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SendClass {
-    /// Routes, claims, and the questions of a CONNECT.
+    /// Routes, claims, the questions of a CONNECT, and dials to nodes that seem to be there.
     Control,
     /// Forwarded publishes.
     Messages,
     /// Replicas, sessions that move, and requests between nodes.
     Replicas,
-    /// Long transfers of retained messages.
+    /// Long transfers of retained messages, and all other dials.
     Background,
 }
 
@@ -204,6 +207,14 @@ impl SendWindow {
             self.served[piece.class as usize] = now;
             self.size.handle_use(self.used(|_| true));
         }
+    }
+
+    /// Handles the start of a dial by the sender `id`. No ping confirms a handshake, so it counts for its usual round trips.
+    pub fn handle_dial(&mut self, id: u64, class: SendClass, now: Instant) {
+        let link = self.links.entry(id).or_default();
+        let piece = SentPiece { class, bytes: DIAL_BYTES, has_ping: false };
+        link.flights.push_back(Flight { piece, written: now, ends: now + DIAL_ROUND_TRIPS * link.shortest });
+        self.served[class as usize] = now;
     }
 
     /// Handles the answer to a ping that has left at `asked`. It confirms all writes up to that ping.
