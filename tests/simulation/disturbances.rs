@@ -7,6 +7,7 @@
 //! | `ferry` | The last node is in range for 20 s in every 2 minutes. |
 //! | `picture` | A client retains 100 kB of random bytes. |
 //! | `newcomer` | A node joins a cluster that retains 1,000 messages of 5 kB. |
+//! | `restart` | A node that has retained 300 kB starts again. |
 //! | `mixed` | `leave`, `picture` and `fades` together, on a network that the seed draws. |
 //!
 //! The rule: when a disturbance has ended and the waiting messages have arrived, traffic is back at its idle level within a
@@ -20,7 +21,7 @@ use rumormq::emulation::NetworkProfile;
 use support::random::Random;
 
 use crate::isolation::isolated;
-use crate::networks::{MINUTE, deaths_until, named, percentile, settled};
+use crate::networks::{MINUTE, as_site, deaths_until, named, percentile, settled};
 use crate::nodes::name_of;
 use crate::readings::{Load, Readings};
 use crate::script::Script;
@@ -47,12 +48,17 @@ struct Trial {
     /// Each node that has shown a member as dead, with that member.
     deaths: BTreeSet<(HostId, String)>,
     findings: Vec<String>,
+    /// The share of the channel that idle nodes may use.
+    idle_max: f64,
 }
 
 impl Trial {
     /// Starts a cluster on `first`. It is judged by `network`.
     fn start(seed: u64, first: NetworkProfile, network: NetworkProfile) -> Trial {
-        let script = settled(seed, NetworkProfile { nodes: network.nodes, ..first });
+        Trial::of(settled(seed, NetworkProfile { nodes: network.nodes, ..first }), seed, network)
+    }
+
+    fn of(script: Script, seed: u64, network: NetworkProfile) -> Trial {
         let (readings, offered, counted_before, deaths, findings) = Default::default();
         Trial {
             script,
@@ -63,17 +69,22 @@ impl Trial {
             counted_before,
             deaths,
             findings,
+            idle_max: IDLE_MAX,
         }
     }
 
     /// Starts a cluster and its readings on a LAN, and then moves it to `network`.
     fn after_lan(seed: u64, network: NetworkProfile, lasts: Millis) -> Trial {
-        let mut trial = Trial::start(seed, named("lan"), network);
-        trial.begin_readings(lasts);
-        trial.script.nodes.world.run(10_000);
-        trial.script.nodes.world.network().take_sent();
-        trial.script.nodes.world.network().change_to(network);
-        trial
+        Trial::start(seed, named("lan"), network).leave_lan(lasts)
+    }
+
+    /// Starts the readings of a cluster that is on a LAN, and then moves it to its network.
+    fn leave_lan(mut self, lasts: Millis) -> Trial {
+        self.begin_readings(lasts);
+        self.script.nodes.world.run(10_000);
+        self.script.nodes.world.network().take_sent();
+        self.script.nodes.world.network().change_to(self.network);
+        self
     }
 
     /// Starts the readings. Measurements begin here.
@@ -119,9 +130,9 @@ impl Trial {
         self.network.time_for(offered.iter().sum::<u64>() as usize).as_secs_f64() / offered.len() as f64
     }
 
-    /// Retains random bytes on the first node, one topic for each message.
-    fn retain(&mut self, messages: usize, bytes: usize) {
-        let client = self.script.client(1, "camera");
+    /// Retains random bytes on a node, one topic for each message.
+    fn retain(&mut self, node: HostId, messages: usize, bytes: usize) {
+        let client = self.script.client(node, "camera");
         for number in 0..messages {
             let payload = Vec::from_iter((0..bytes).map(|_| self.random.number() as u8));
             client.retain_bytes(format!("pictures/{number}").leak(), payload.leak());
@@ -136,6 +147,13 @@ impl Trial {
             .members()
             .into_iter()
             .all(|node| nodes.metric(node, "retained_messages") >= Some(messages as f64))
+    }
+
+    fn has_converged(&mut self) -> bool {
+        let nodes = &mut self.script.nodes;
+        nodes.members().into_iter().all(|node| {
+            nodes.is_ready(node) && nodes.ask(node, |view| view.cluster().converged) == Some(true)
+        })
     }
 
     /// Lets the channel fade again and again, until this second of the measurements.
@@ -184,7 +202,7 @@ impl Trial {
         self.run_until("all readings have arrived", limit, |_| readings.lock().is_complete());
         self.run(60 + WINDOW);
         let idle = self.share(&self.offered[self.offered.len() - WINDOW..]);
-        self.judge(idle <= IDLE_MAX, format!("a minute later, the nodes offer {:.0} %", 100.0 * idle));
+        self.judge(idle <= self.idle_max, format!("a minute later, the nodes offer {:.0} %", 100.0 * idle));
         let most = self.offered.windows(WINDOW).map(|it| self.share(it)).fold(0.0, f64::max);
         self.judge(
             most <= OFFERED_MAX,
@@ -200,7 +218,7 @@ impl Trial {
             ferry.is_some_and(|it| *node == it || *dead == name_of(it).as_str())
         };
         let deaths = self.deaths.iter().filter(|it| !is_true(it)).count();
-        self.judge(deaths == 0, format!("{deaths} pairs of nodes with a false death"));
+        self.judge(deaths == 0, format!("{deaths} pairs of nodes with a false death: {:?}", self.deaths));
         let readings = readings.lock();
         let wills = readings.wills.iter().filter(|node| Some(**node) != ferry).count();
         self.judge(wills == 0, format!("{wills} false wills"));
@@ -229,10 +247,48 @@ fn leave(seed: u64, network: NetworkProfile) -> Vec<String> {
     let mut findings = trial.finish(usual_delay_max(network), None);
     trial.script.nodes.world.network().change_to(NetworkProfile { nodes: network.nodes, ..named("lan") });
     trial.run(10);
-    trial.retain(20, 100_000);
+    trial.retain(1, 20, 100_000);
     trial.run_until("back on a LAN, all nodes have 2 MB", 1000, |it| it.all_retain(20));
     findings.append(&mut trial.findings);
     findings
+}
+
+/// Leaves a LAN on which each node reaches only its neighbours.
+fn leave_as_chain(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, named("lan"), network);
+    for node in 3..=usize::from(network.nodes) {
+        trial.script.separate(&[node], &Vec::from_iter(1..node - 1), true);
+    }
+    trial.script.nodes.world.run(MINUTE);
+    // Each node keeps trying the members that it cannot reach, so an idle chain takes a quarter of `radio`.
+    trial.idle_max = 0.3;
+    trial.leave_lan(3 * MINUTE).finish(usual_delay_max(network), None)
+}
+
+/// Leaves a LAN on which each node is a site.
+fn leave_as_sites(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut script = Script::configured_on(seed, network.nodes.into(), named("lan"), 2 * MINUTE, as_site);
+    script.nodes.world.run(MINUTE);
+    Trial::of(script, seed, network).leave_lan(3 * MINUTE).finish(usual_delay_max(network), None)
+}
+
+fn restart(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let (mut trial, node) = (Trial::start(seed, network, network), usize::from(network.nodes));
+    // Only the restart is judged, so the node retains and stops on a fast and clean network.
+    let clean = NetworkProfile { bits_per_second: None, loss_percent: 0.0, ..network };
+    trial.script.nodes.world.network().change_to(clean);
+    trial.retain(node, 60, 5000);
+    trial.script.await_converged(10 * MINUTE);
+    crate::laws::stop(&mut trial.script, node);
+    trial.script.nodes.remove(node);
+    trial.script.nodes.world.network().change_to(network);
+    trial.script.nodes.world.run(2 * MINUTE);
+    trial.begin_readings(6 * MINUTE);
+    trial.run(WINDOW);
+    trial.script.nodes.start(node);
+    trial.run(WINDOW);
+    trial.run_until("all nodes have converged", 15 * MINUTE, Trial::has_converged);
+    trial.finish(usual_delay_max(network), None)
 }
 
 fn fades(seed: u64, network: NetworkProfile) -> Vec<String> {
@@ -255,7 +311,7 @@ fn mixed(seed: u64, _: NetworkProfile) -> Vec<String> {
     println!("{network:?}");
     let mut trial = Trial::after_lan(seed, network, 3 * MINUTE);
     trial.run(5 + random.below(30));
-    trial.retain(1, 100_000);
+    trial.retain(1, 1, 100_000);
     trial.fade_until(160);
     trial.run_until("all nodes have the picture", MINUTE, |it| it.all_retain(1));
     trial.finish(usual_delay_max(network) + 4_000, None)
@@ -288,7 +344,7 @@ fn ferry(seed: u64, network: NetworkProfile) -> Vec<String> {
 fn picture(seed: u64, network: NetworkProfile) -> Vec<String> {
     let mut trial = Trial::start(seed, network, network);
     trial.begin_readings(5 * MINUTE);
-    trial.transfer(usize::from(network.nodes) - 1, (1, 100_000), |it| it.retain(1, 100_000));
+    trial.transfer(usize::from(network.nodes) - 1, (1, 100_000), |it| it.retain(1, 1, 100_000));
     trial.finish(usual_delay_max(network), None)
 }
 
@@ -297,7 +353,7 @@ fn newcomer(seed: u64, network: NetworkProfile) -> Vec<String> {
     let mut trial = Trial::start(seed, network, network);
     // Only the newcomer's transfer is judged, so the others get the messages on a fast network.
     trial.script.nodes.world.network().change_to(NetworkProfile { bits_per_second: None, ..network });
-    trial.retain(messages, bytes);
+    trial.retain(1, messages, bytes);
     trial.script.await_converged(10 * MINUTE);
     trial.script.nodes.world.network().change_to(network);
     trial.script.nodes.world.run(2 * MINUTE);
@@ -338,6 +394,24 @@ fn a_channel_that_stays_dead_has_findings() {
 #[ignore = "slow"]
 fn nodes_leave_a_lan_and_return() {
     check_on_slow_network(leave);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_chain_leaves_a_lan() {
+    check_on_slow_network(leave_as_chain);
+}
+
+#[test]
+#[ignore = "slow"]
+fn sites_leave_a_lan() {
+    check_on_slow_network(leave_as_sites);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_node_that_restarts_does_not_hold_up_the_readings() {
+    check_on_slow_network(restart);
 }
 
 #[test]

@@ -353,7 +353,7 @@ fn long_simulated_minutes_in_a_processor_second() {
 }
 
 /// Makes a node a site of its own.
-fn as_site(config: &mut Config) {
+pub fn as_site(config: &mut Config) {
     config.site = format!("s{}", config.cluster.ip()).replace('.', "-");
 }
 

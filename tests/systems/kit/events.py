@@ -1,5 +1,6 @@
 """Events on a shared channel, while each node sends a reading a second. `tests/simulation/disturbances.rs` describes them."""
 
+import itertools
 import math
 import os
 import random
@@ -11,7 +12,7 @@ from kit.contenders import RumorMq
 from kit.device import PUBLISH, Device
 from kit.mqtt import packet, text
 from kit.nodes import poll
-from kit.readings import Readings
+from kit.readings import READING_BYTES, Readings, Sensor
 from kit.scenarios import Figures, Meter, delivery, paced
 
 # The seconds over which a share of the channel is taken.
@@ -31,7 +32,7 @@ def measure(cluster: RumorMq, name: str, seconds: float, patience: float) -> Fig
     figures: Figures = {}
     deaths, steps, offered = cluster.all_deaths(), EVENTS[name](cluster, figures), [sent_bytes(cluster)]
     with closing(Readings("plant", is_persistent=True)) as flow:
-        flow.connect(cluster.hosts[1:], cluster.hosts[0])
+        flow.connect(cluster.hosts[1 : -1 if name == "ferry" else None], cluster.hosts[0])
         for turn, _ in enumerate(paced(len(flow.sensors), seconds)):
             if turn % len(flow.sensors) == 0:
                 next(steps, None)
@@ -59,6 +60,30 @@ def fades(cluster: RumorMq, _: Figures) -> Iterator[None]:
             yield from wait(seconds)
 
 
+def ferry(cluster: RumorMq, figures: Figures) -> Iterator[None]:
+    """The last node and the first send each other a reading a second. A contact is complete if all that waited has arrived."""
+    last, figures["contacts"], figures["complete_contacts"] = len(cluster.hosts) - 1, 0, 0
+    with closing(Sensor("board")) as board, closing(Sensor("shore")) as shore:
+        ways = [(board, cluster.hosts[last], shore), (shore, cluster.hosts[0], board)]
+        for device, host, _ in ways:
+            device.connect(host)
+            device.subscribe(f"to/{device.name}", 1)
+        for second in itertools.count():
+            if second % 120 == 0:
+                cluster.network.channel.unplug(last, True)
+            elif second % 120 == 100:
+                waiting = [(set(device.acknowledged), other) for device, _, other in ways]
+                cluster.network.channel.unplug(last, False)
+            for device, host, other in ways:
+                if not device.is_connected:
+                    device.connect(host)
+                device.publish(f"to/{other.name}", second, 1, READING_BYTES)
+            yield
+            if second % 120 == 119:
+                figures["contacts"] += 1
+                figures["complete_contacts"] += all(numbers <= set(device.numbers()) for numbers, device in waiting)
+
+
 def picture(cluster: RumorMq, figures: Figures) -> Iterator[None]:
     return transfer(cluster, figures, lambda: retain(cluster, 1, 100_000), 1, 100_000 * (len(cluster.hosts) - 1))
 
@@ -67,7 +92,7 @@ def newcomer(cluster: RumorMq, figures: Figures) -> Iterator[None]:
     return transfer(cluster, figures, cluster.invite, 1000, 1000 * 5000)
 
 
-EVENTS: dict[str, Event] = {it.__name__: it for it in (leave, fades, picture, newcomer)}
+EVENTS: dict[str, Event] = {it.__name__: it for it in (leave, fades, ferry, picture, newcomer)}
 
 
 def transfer(cluster: RumorMq, figures: Figures, begin: Callable[[], None], messages: int, size: int) -> Iterator[None]:
