@@ -78,11 +78,15 @@ mod tests {
     #[test]
     fn a_slow_network_has_two_dials_at_a_time_and_a_lan_has_all() {
         let now = Instant::now();
-        for (millis, dials, ask_again) in [(200, 2, Some(now + Duration::from_millis(800))), (1, 30, None)] {
+        for (millis, dials, next_after) in [(200, 2, 800), (1, 30, 0)] {
             let (_, mut turns, network) = on_network(millis, now);
             assert_eq!((0..30).filter(|_| turns.take(SendClass::Control, network, now)).count(), dials);
-            assert_eq!(turns.finish(network, now), ask_again);
-            assert!(turns.take(SendClass::Control, network, ask_again.unwrap_or(now)));
+            let mut at = now;
+            while let Some(ask_again) = turns.finish(network, at) {
+                at = ask_again;
+                turns.take(SendClass::Control, network, at);
+            }
+            assert_eq!(at - now, Duration::from_millis(next_after));
         }
     }
 
