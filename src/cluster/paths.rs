@@ -317,8 +317,12 @@ impl PathsState {
         let is_urgent = published
             .iter()
             .any(|(end, link)| link.is_sound() != own.get(end).is_some_and(PublishedLinkQuality::is_sound));
-        let is_all_direct =
-            || own.keys().eq(published.keys()) && self.paths.values().all(|path| path.through.is_empty());
+        // A peer that does not take the network for thin avoids a link until its recovery is published.
+        let is_all_direct = || {
+            own.keys().eq(published.keys())
+                && !own.values().zip(published.values()).any(|(link, former)| link.has_recovered_from(former))
+                && self.paths.values().all(|path| path.through.is_empty())
+        };
         let hold = match is_urgent {
             true => network.delay,
             false if network.is_thin && is_all_direct() => 6 * LINK_STATE_PUBLISH_DELAY_MAX,

@@ -83,6 +83,11 @@ impl PublishedLinkQuality {
         self.grade != LinkGrade::Silent
     }
 
+    /// Returns whether paths prefer this link to any detour on a slow network, and avoided it as `former`.
+    pub fn has_recovered_from(&self, former: &PublishedLinkQuality) -> bool {
+        self.grade <= LinkGrade::Lossy && former.grade > LinkGrade::Lossy
+    }
+
     /// Combines the entries of a link's two ends, taking the worse grade and the longer round trip.
     pub(super) fn with(self, other: &PublishedLinkQuality) -> PublishedLinkQuality {
         let round_trip_ms = self.round_trip_ms.max(other.round_trip_ms);

@@ -164,8 +164,12 @@ impl LinkQualityGauge {
             self.network
         };
         self.link = Some(link);
-        let (grade, round_trip_ms) =
-            (self.damper.damp_grade(measured, now), self.round_trips.published_ms(network));
+        let grade = match self.damper.damp_grade(measured, now) {
+            // Paths on a thin network do not avoid such a link, so that step would only cost a second publication.
+            LinkGrade::Shaky if self.network.is_thin => measured,
+            damped => damped,
+        };
+        let round_trip_ms = self.round_trips.published_ms(network);
         Some(PublishedLinkQuality { id: reading.id as u32, grade, round_trip_ms })
     }
 

@@ -178,6 +178,18 @@ fn a_link_that_flaps_is_down_at_once_and_up_after_a_pause_that_grows() {
 }
 
 #[test]
+fn on_a_thin_network_a_link_recovers_in_one_step() {
+    let mut bench = Bench::new();
+    bench.network.is_thin = true;
+    bench.run(1000, false, (0, 0));
+    bench.run(3000, true, (0, 0));
+    let grades = Vec::from_iter(bench.published.iter().map(|it| it.grade));
+    assert_eq!(grades, [LinkGrade::Good, LinkGrade::Silent, LinkGrade::Good]);
+    assert!(bench.published[2].has_recovered_from(&link(LinkGrade::Shaky)));
+    assert!(!bench.published[2].has_recovered_from(&link(LinkGrade::Lossy)));
+}
+
+#[test]
 fn a_link_that_breaks_with_each_new_address_does_not_flap() {
     let mut bench = Bench::new();
     for _ in 0..6 {
