@@ -96,15 +96,23 @@ EVENTS: dict[str, Event] = {it.__name__: it for it in (leave, fades, ferry, pict
 
 
 def transfer(cluster: RumorMq, figures: Figures, begin: Callable[[], None], messages: int, size: int) -> Iterator[None]:
-    """Waits until all nodes retain these messages. The copies are the bytes beyond those of the readings, divided by `size`."""
+    """Waits until all nodes retain these messages. The copies are the bytes beyond the usual ones, divided by `size`.
+
+    The usual rate is the lower of those before and after the transfer. The first can include a change of transports.
+    """
     figures["transferred_after"], before = math.inf, sent_bytes(cluster)
     yield from wait(WINDOW)
     meter, began = Meter(cluster), sent_bytes(cluster)
     begin()
     while not all_retain(cluster, messages):
         yield from wait(3)
-    figures["transferred_after"] = meter.elapsed()
-    figures["copies"] = (sent_bytes(cluster) - began - (began - before) * meter.elapsed() / WINDOW) / size
+    seconds, ended = meter.elapsed(), sent_bytes(cluster)
+    figures["transferred_after"] = seconds
+    yield from wait(WINDOW)
+    while True:
+        usual = min((began - before) / WINDOW, (sent_bytes(cluster) - ended) / (meter.elapsed() - seconds))
+        figures["copies"] = (ended - began - usual * seconds) / size
+        yield
 
 
 def wait(seconds: int) -> list[None]:
