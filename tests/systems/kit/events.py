@@ -35,6 +35,9 @@ def measure(cluster: RumorMq, name: str, seconds: float, patience: float) -> Fig
         flow.connect(cluster.hosts[1 : -1 if name == "ferry" else None], cluster.hosts[0])
         for turn, _ in enumerate(paced(len(flow.sensors), seconds)):
             if turn % len(flow.sensors) == 0:
+                # What is sent on the LAN is not offered to the channel.
+                if cluster.network.channel.is_lan.value:
+                    offered.clear()
                 next(steps, None)
                 offered.append(sent_bytes(cluster))
             flow.publish()
