@@ -31,8 +31,9 @@ pub(super) const LATE_FOR_LAN: Duration = Duration::from_millis(15);
 const UNUSUAL_ROUND_TRIP_FACTOR: u32 = 3;
 /// A LAN has been left after so many unusual answers over this time, without one in time.
 const LAN_LEFT_AFTER: (u32, Duration) = (4, Duration::from_millis(500));
-/// It has also been left after so many late answers in a row.
-const LAN_LEFT_AFTER_LATE_ANSWERS: u32 = 48;
+/// It is also unusual if the row of late answers is four times as long as recent ones, within these bounds. A LAN that was busy has
+/// left a mean as long as a slow network's.
+const UNUSUAL_LATE_ROW_RANGE: (f32, f32) = (8.0, 44.0);
 /// The longest round trip that is taken into account.
 pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
 
@@ -166,6 +167,8 @@ pub struct NetworkConditionsMeter {
     mean: Option<Duration>,
     former_mean: Duration,
     late: Option<LateAnswers>,
+    /// The longest row of late answers that has ended on a LAN. It fades with each answer in time.
+    longest_late_row: f32,
     /// When the last probe was sent whose answer was in time for a LAN.
     pub(super) lan_confirmed: Option<Instant>,
     /// How often the network has become thin.
@@ -213,19 +216,21 @@ impl NetworkConditionsMeter {
     /// is forgotten. Otherwise the delay of a slower network would be taken for that of busy processors.
     pub(super) fn check_lan(&mut self, took: Duration, now: Instant) -> LanVerdict {
         if took < LATE_FOR_LAN {
-            (self.late, self.lan_confirmed) = (None, now.checked_sub(took));
+            let row = self.late.take().map_or(0, |late| late.round_trips.answers);
+            self.longest_late_row = (self.longest_late_row * 63.0 / 64.0).max(row as f32);
+            self.lan_confirmed = now.checked_sub(took);
             return LanVerdict::Present;
         }
         let unusual_from = UNUSUAL_ROUND_TRIP_FACTOR * self.former_mean;
         let round_trips = ProbeRoundTrips::default();
         let mut late =
             self.late.take().unwrap_or(LateAnswers { since: now, round_trips, unusual_from, unusual: 0 });
-        let is_unusual = took >= late.unusual_from;
         late.round_trips.handle_answer(took);
+        let unusual_row =
+            (4.0 * self.longest_late_row).clamp(UNUSUAL_LATE_ROW_RANGE.0, UNUSUAL_LATE_ROW_RANGE.1);
+        let is_unusual = took >= late.unusual_from || late.round_trips.answers as f32 >= unusual_row;
         late.unusual += u32::from(is_unusual);
-        if late.unusual >= LAN_LEFT_AFTER.0 && now >= late.since + LAN_LEFT_AFTER.1
-            || late.round_trips.answers >= LAN_LEFT_AFTER_LATE_ANSWERS
-        {
+        if late.unusual >= LAN_LEFT_AFTER.0 && now >= late.since + LAN_LEFT_AFTER.1 {
             // Nothing is known of the new network's rate.
             (self.all, self.strained) = (late.round_trips, Some(now));
             self.handle_answer(took, None, now);

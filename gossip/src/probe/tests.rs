@@ -156,6 +156,20 @@ fn nodes_notice_at_once_that_they_leave_a_lan_and_return_to_it() {
 }
 
 #[test]
+fn nodes_notice_within_seconds_that_they_leave_a_busy_lan() {
+    for seed in SEEDS {
+        let mut network = Network::settled(8, seed);
+        for delay in [5, 10] {
+            network.delay = Duration::from_millis(delay);
+            network.run(15_000);
+        }
+        for conditions in network.nodes.iter().map(|it| it.conditions()) {
+            assert!(conditions.is_thin, "{conditions:?}");
+        }
+    }
+}
+
+#[test]
 fn a_long_first_round_trip_is_doubted_until_it_is_steady_or_sampled_enough() {
     let doubts = |answers: &[u64]| {
         let (mut meter, now) = (super::conditions::NetworkConditionsMeter::default(), Instant::now());
