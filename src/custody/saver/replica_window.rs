@@ -199,7 +199,10 @@ impl ReplicaSendWindow {
 
     /// Returns whether a frame of changes is ready for the keeper, and the send window allows it.
     pub fn has_piece(&self) -> bool {
-        self.sent < self.made && self.sent - self.acknowledged < (self.burst_bytes / self.piece_len()) as u64
+        self.parts.iter().find(|part| part.pieces.contains(&self.sent)).is_some_and(|part| {
+            // A burst that has grown takes more of the pieces that were cut for a smaller one.
+            self.sent - self.acknowledged < (self.burst_bytes / self.piece_len().min(part.piece_len)) as u64
+        })
     }
 
     fn piece_len(&self) -> usize {

@@ -124,6 +124,16 @@ fn batches_go_to_the_keeper_without_waiting_for_those_before() {
 }
 
 #[test]
+fn a_burst_that_grows_takes_more_of_the_pieces_that_are_cut() {
+    let mut stand = Stand::with_keeper(false);
+    stand.replica().burst_bytes = 4000;
+    stand.batch(100_000);
+    assert_eq!(stand.pieces().len(), 4);
+    stand.replica().burst_bytes = 16_000;
+    assert_eq!(stand.pieces().len(), 12);
+}
+
+#[test]
 fn lost_pieces_are_sent_again_and_a_silent_keeper_continues() {
     let mut stand = Stand::with_keeper(false);
     stand.batch(600 << 10);

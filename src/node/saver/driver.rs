@@ -214,7 +214,8 @@ impl PersistenceDriver {
             .unwrap_or_default();
         self.keeper_round_trip = delay.round_trip;
         if let Some(replica) = &mut self.saver.replica {
-            replica.burst_bytes = delay.burst_bytes();
+            // A network that was full lately may be a fast one. The send window shows what it carries.
+            replica.burst_bytes = delay.burst_bytes().max(self.cluster.context.window.size());
             replica.is_slow =
                 delay.may_have_low_bandwidth() || replica.is_slow && !replica.state().is_complete();
         }
