@@ -29,11 +29,11 @@ const LOW_BANDWIDTH_BACKOFF_STEPS_MAX: u32 = 4;
 pub(super) const LATE_FOR_LAN: Duration = Duration::from_millis(15);
 /// A late answer is unusual if it takes this many times the mean of the earlier ones. On Wi-Fi, late answers are usual.
 const UNUSUAL_ROUND_TRIP_FACTOR: u32 = 3;
-/// A LAN has been left after so many unusual answers over this time, without one in time.
-const LAN_LEFT_AFTER: (u32, Duration) = (4, Duration::from_millis(500));
 /// It is also unusual if the row of late answers is four times as long as recent ones, within these bounds. A LAN that was busy has
 /// left a mean as long as a slow network's.
 const UNUSUAL_LATE_ROW_RANGE: (f32, f32) = (8.0, 44.0);
+/// A LAN has been left after so many unusual answers over this time, without one in time.
+const LAN_LEFT_AFTER: (u32, Duration) = (4, Duration::from_millis(500));
 /// The longest round trip that is taken into account.
 pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
 
