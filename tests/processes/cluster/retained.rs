@@ -27,10 +27,12 @@ fn retain(node: &Process, topic: &str, payload: &str) {
 pub fn found(node: &Process, filter: &str) -> BTreeMap<String, String> {
     let mut client = subscriber(node, "looking", &[filter], Q0);
     let mut found = BTreeMap::new();
-    // The marker's PUBLISH follows the retained messages for the filter, or comes before the rest of them.
-    loop {
+    // The node looks for retained messages before each read. The first PINGREQ may meet a read that began before SUBACK,
+    // so one PINGRESP without a message does not say that there are none.
+    let mut empty_rounds = 0;
+    while empty_rounds < 2 {
         client.sends(Packet::PingReq);
-        let mut more = false;
+        empty_rounds += 1;
         loop {
             let frame = client.frame().expect("a packet");
             match frame.packet() {
@@ -39,16 +41,14 @@ pub fn found(node: &Process, filter: &str) -> BTreeMap<String, String> {
                     let topic = publish.topic.expect("a topic").as_str().to_owned();
                     let payload = String::from_utf8(publish.payload.to_vec()).expect("text");
                     assert!(found.insert(topic, payload).is_none(), "each once");
-                    more = true;
+                    empty_rounds = 0;
                 }
                 Packet::PingResp => break,
                 other => panic!("neither message nor answer: {other:?}"),
             }
         }
-        if !more {
-            return found;
-        }
     }
+    found
 }
 
 fn messages(pairs: &[(&str, &str)]) -> BTreeMap<String, String> {
