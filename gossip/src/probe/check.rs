@@ -103,8 +103,9 @@ impl FailureDetector {
 
     /// Returns the time from the first unanswered probe to the verdict.
     pub(super) fn patience(&self, member: &ProbedMember) -> Duration {
-        let queue = (self.conditions().shortest().saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX)
-            * QUEUE_DELAY_SPIKE_ALLOWANCE.0)
+        let network = self.conditions();
+        let round_trip = if network.is_lan_doubtful { network.delay } else { network.shortest() };
+        let queue = (round_trip.saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX) * QUEUE_DELAY_SPIKE_ALLOWANCE.0)
             .min(QUEUE_DELAY_SPIKE_ALLOWANCE.1);
         let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
         // If other members are silent too, a slow channel may have faded. It then needs time to empty its queue.

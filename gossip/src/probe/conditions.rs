@@ -34,6 +34,8 @@ const UNUSUAL_ROUND_TRIP_FACTOR: u32 = 3;
 const UNUSUAL_LATE_ROW_RANGE: (f32, f32) = (8.0, 44.0);
 /// A LAN has been left after so many unusual answers over this time, without one in time.
 const LAN_LEFT_AFTER: (u32, Duration) = (4, Duration::from_millis(500));
+/// Only an answer in time ends a doubt about the LAN sooner than this. Other answers say nothing in its favour.
+const LAN_DOUBT_LASTS: Duration = Duration::from_secs(2);
 /// The longest round trip that is taken into account.
 pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
 
@@ -167,6 +169,8 @@ pub struct NetworkConditionsMeter {
     mean: Option<Duration>,
     former_mean: Duration,
     late: Option<LateAnswers>,
+    /// When an answer has last cast doubt on the LAN, unless one in time has followed.
+    doubted: Option<Instant>,
     /// The longest row of late answers that has ended on a LAN. It fades with each answer in time.
     longest_late_row: f32,
     /// When the last probe was sent whose answer was in time for a LAN.
@@ -210,6 +214,10 @@ impl NetworkConditionsMeter {
         };
         self.strained = has_queue.then_some(now).or(self.strained.filter(|at| now < *at + thin_for));
         self.conditions.is_thin = self.strained.is_some();
+        self.doubted.take_if(|at| took < LATE_FOR_LAN || now >= *at + LAN_DOUBT_LASTS);
+        if let Some(at) = self.doubted {
+            self.doubt_lan(took, at);
+        }
     }
 
     /// Handles the answer of a member that has been on a LAN with this node. If all such answers are late, the LAN's round trip
@@ -232,7 +240,9 @@ impl NetworkConditionsMeter {
         late.unusual += u32::from(is_unusual);
         if late.unusual >= LAN_LEFT_AFTER.0 && now >= late.since + LAN_LEFT_AFTER.1 {
             // Nothing is known of the new network's rate.
-            (self.all, self.strained) = (late.round_trips, Some(now));
+            (self.all, self.strained, self.doubted) = (late.round_trips, Some(now), None);
+            // Their queues were measured against the LAN, so they would be left out as the delay of busy processors.
+            self.recent.clear();
             self.handle_answer(took, None, now);
             return LanVerdict::Left;
         }
@@ -240,7 +250,7 @@ impl NetworkConditionsMeter {
         if !is_unusual {
             return LanVerdict::Present;
         }
-        self.doubt_lan(took);
+        self.doubt_lan(took, now);
         LanVerdict::Doubtful
     }
 
@@ -249,11 +259,12 @@ impl NetworkConditionsMeter {
         let is_clean_lan =
             self.conditions.loss == 0.0 && self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0;
         if is_clean_lan && self.lan_confirmed.is_some_and(|at| at + took < now) {
-            self.doubt_lan(took);
+            self.doubt_lan(took, now);
         }
     }
 
-    fn doubt_lan(&mut self, took: Duration) {
+    fn doubt_lan(&mut self, took: Duration, since: Instant) {
+        self.doubted = Some(since);
         let delay = self.conditions.delay.max(took.min(LAN_RTT_AND_IGNORED_DELAY.1));
         let queueing = delay.saturating_sub(self.conditions.shortest());
         self.conditions =

@@ -170,6 +170,22 @@ fn nodes_notice_within_seconds_that_they_leave_a_busy_lan() {
 }
 
 #[test]
+fn the_delay_of_a_slow_network_counts_from_its_first_answer_on() {
+    let (mut meter, mut now) = (super::conditions::NetworkConditionsMeter::default(), Instant::now());
+    // A member is not known to be on the LAN if its only answer there came from a busy processor.
+    for (millis, is_of_lan) in [(1, true); 10].into_iter().chain([(120, true), (150, false)].repeat(8)) {
+        let took = Duration::from_millis(millis);
+        now += took;
+        meter.handle_answer(took, None, now);
+        if is_of_lan && !meter.conditions.is_thin {
+            meter.check_lan(took, now);
+        }
+        assert!(meter.conditions.delay >= took * 3 / 4, "{:?} after {took:?}", meter.conditions);
+    }
+    assert!(meter.conditions.is_thin && !meter.conditions.is_lan_doubtful);
+}
+
+#[test]
 fn a_long_first_round_trip_is_doubted_until_it_is_steady_or_sampled_enough() {
     let doubts = |answers: &[u64]| {
         let (mut meter, now) = (super::conditions::NetworkConditionsMeter::default(), Instant::now());
