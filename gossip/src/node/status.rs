@@ -10,6 +10,9 @@ use crate::head::Head;
 use crate::incarnation_id::{IncarnationId, NodeName};
 use crate::membership::MemberState;
 
+/// The round trips that a new member's first heartbeat may take on a slow network, behind its dials, and the cap on that time.
+const FIRST_HEARTBEAT_ROUND_TRIPS_AND_MAX: (u32, Duration) = (256, Duration::from_secs(30));
+
 /// How a member can be reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LinkState {
@@ -90,7 +93,9 @@ impl Node {
 
     /// Returns whether only third nodes have mentioned an incarnation, and so recently that its heartbeats may be on their way.
     pub fn is_just_mentioned(&self, incarnation_id: &IncarnationId, now: Instant) -> bool {
-        self.members.get(incarnation_id).is_some_and(|member| member.state.is_none() && member.is_new(now))
+        let (round_trips, most) = FIRST_HEARTBEAT_ROUND_TRIPS_AND_MAX;
+        let without_network = now.checked_sub((round_trips * self.round_trip).min(most)).unwrap_or(now);
+        self.members.get(incarnation_id).is_some_and(|it| it.state.is_none() && it.is_new(without_network))
     }
 
     /// Returns whether an incarnation, or a later one of its node, is known to have left for good.
