@@ -64,12 +64,13 @@ impl PacketLossMeter {
         // The losses may also be the first sign of a slower network, which handshakes would fill.
         self.losing_since =
             (self.lost >= LOSSY_LINK_THRESHOLD / 3.0).then(|| self.losing_since.unwrap_or(now));
-        let pays = !network.is_thin
-            && if network.shortest() <= FAST {
-                lan_confirmed >= self.losing_since
-            } else {
-                is_busy || self.sent >= LOSS_SAMPLE_PACKETS_MAX * 0.99
-            };
+        let has_many_packets = self.sent >= LOSS_SAMPLE_PACKETS_MAX * 0.99;
+        let pays = match (network.shortest() <= FAST, network.is_thin) {
+            (true, is_thin) => !is_thin && lan_confirmed >= self.losing_since,
+            (false, false) => is_busy || has_many_packets,
+            // Packets count only while there is no queue, so this network has room for more than TCP sends.
+            (false, true) => is_busy && has_many_packets,
+        };
         if self.lost >= LOSSY_LINK_THRESHOLD && pays
             || self.lossy_until.is_some() && self.share() >= CLEAN_LINK_LOSS_RATE_MAX
         {
