@@ -204,7 +204,7 @@ impl LinkQualityGauge {
     /// has recovered.
     pub fn needs_idle_pings(&self, is_avoided: bool) -> bool {
         let is_recovering = is_avoided || self.damper.grade == LinkGrade::Shaky;
-        !self.round_trips.is_measured() && !self.network.is_thin
+        self.round_trips.needs_samples(self.network)
             || is_recovering && !self.network.is_network_congested()
             || self.loss.is_doubtful(self.network)
     }

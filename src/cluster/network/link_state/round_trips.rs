@@ -94,7 +94,15 @@ impl RoundTripEstimator {
         self.longest
     }
 
-    pub fn is_measured(&self) -> bool {
+    /// Returns whether more answers could show that this path is longer than the others of its network.
+    pub fn needs_samples(&self, network: NetworkConditions) -> bool {
+        let is_as_short = network.shortest() > FAST
+            && !self.smoothed.is_zero()
+            && self.shortest() <= 2 * network.shortest();
+        !self.is_measured() && !network.is_thin && !is_as_short
+    }
+
+    fn is_measured(&self) -> bool {
         self.answers >= ROUND_TRIP_SAMPLES_MIN
     }
 
