@@ -209,6 +209,15 @@ fn readings_arrive_in_time_on_radio() {
 
 #[test]
 #[ignore = "slow"]
+fn nodes_on_radio_carry_more_readings_than_single_packets_could() {
+    isolated(|seed| {
+        let load = Load { bytes: 40, every: 50, lasts: 2 * MINUTE };
+        assert!(percentile(&carry(&mut settled(seed, named("radio")), load, MINUTE), 90) <= 2_000);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn sites_on_radio_carry_more_readings_than_single_packets_could() {
     isolated(|seed| {
         let mut script = Script::configured_on(seed, 8, named("radio"), 3 * MINUTE, as_site);

@@ -192,7 +192,7 @@ impl LinkWriter {
         streams.background.is_open = is_slow && link.protocol >= BACKGROUND_STREAM_PROTOCOL;
         link.has_unsent.store(true, Ordering::Relaxed);
         let write = match self.source.end.clone() {
-            RemoteEnd::Peer(_) => self.pack_for_peer(&mut streams, out, is_slow, now)?,
+            RemoteEnd::Peer(_) => self.pack_for_peer(&mut streams, out, now)?,
             RemoteEnd::Site(wan_link) => self.pack_for_site(&mut streams, &wan_link, out, now)?,
         };
         link.has_long_frame.store(streams.has_long_frame_pending(), Ordering::Relaxed);
@@ -207,35 +207,31 @@ impl LinkWriter {
         &mut self,
         streams: &mut SlowHopWriter,
         out: &mut Vec<u8>,
-        is_slow: bool,
         now: Instant,
     ) -> Result<HopWrite, LinkError> {
         let link = self.source.link.clone();
         streams.encode(self.part_size, &link.passing, &mut self.source, now);
         let grant = self.request_room(streams.waiting_classes(), now);
-        if let Some(grant) = grant {
-            (self.part_size, self.is_proven) = (HopWriteSize::of(grant), grant.is_proven_fast);
-        } else if !streams.has_answer() && !self.source.has_ping() {
-            return Ok(HopWrite::default());
-        }
-        let mut write = streams.poll_write(grant.map(|it| streams.limits_of(it)).unwrap_or_default())?;
+        let mut write = match grant {
+            Some(grant) => {
+                (self.part_size, self.is_proven) = (HopWriteSize::of(grant), grant.is_proven_fast);
+                streams.poll_granted_write(grant, &link.passing, &mut self.source, now)?
+            }
+            None if streams.has_answer() || self.source.has_ping() => {
+                streams.poll_write(HopWriteLimits::default())?
+            }
+            None => return Ok(HopWrite::default()),
+        };
         append_chunks(out, &write.bytes)?;
-        // A long frame that compresses to nearly nothing would never use the window, and so stay in small pieces on a LAN.
-        let (chunks, granted) = (out.len(), grant.map_or(0, |it| it.bytes));
-        let is_tiny = !is_slow && streams.has_long_frame_pending() && 4 * chunks < granted;
-        let least = if is_tiny { granted } else { 0 };
-        let needs_ping = write.takes_room && link.window.needs_ping(chunks.max(least), write.has_question);
+        let chunks = out.len();
+        let needs_ping = write.takes_room && link.window.needs_ping(chunks, write.has_question);
         let content =
             if write.has_question { WriteReplyExpectation::Questions } else { WriteReplyExpectation::Probes };
         let has_ping = self.source.append_pings(out, content, needs_ping, now);
         write.content.add(TrafficPurpose::Membership, out.len() - chunks);
         if write.takes_room || has_ping {
             let class = grant.map_or(SendClass::Control, |it| it.class);
-            link.window.handle_written(
-                link.id,
-                SentPiece { class, bytes: out.len().max(least), has_ping },
-                now,
-            );
+            link.window.handle_written(link.id, SentPiece { class, bytes: out.len(), has_ping }, now);
         }
         tracing::trace!(to = %link.incarnation_id.name, bytes = out.len(), ?grant, has_ping, window = link.window.size(), "piece");
         Ok(write)
@@ -265,6 +261,7 @@ impl LinkWriter {
             classes,
             shortest: network.shortest(),
             is_shortest_doubtful: network.is_shortest_doubtful,
+            queueing: network.is_thin.then_some(network.queueing),
         };
         let grant = link.window.request(link.id, &link.wake, demand, now);
         self.ask_again = grant.err().flatten();

@@ -120,7 +120,7 @@ impl Link {
         let round_trip = now.saturating_duration_since(asked);
         // A pong also waits behind lost packets. QUIC knows the time in the network alone.
         let in_network = self.transport_round_trip.read().map_or(round_trip, |it| it.min(round_trip));
-        let holds_messages = self.window.holds_messages(self.id);
+        let holds_messages = self.window.holds_messages(self.id, now);
         self.window.handle_answer(self.id, asked, in_network, now);
         self.shortest_round_trip.fetch_min(round_trip.as_micros() as u64, Ordering::Relaxed);
         let delay = self.queueing_delay();

@@ -12,7 +12,7 @@ use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultip
 use super::queue::{HopQueue, QueuedFrame};
 use super::records::{HopDecoderOutput, HopRecordDecoder, HopRecordEncoder, WanControl};
 use crate::cluster::network::link::MalformedWanFrame;
-use crate::cluster::network::window::{SendClass, SendGrant};
+use crate::cluster::network::window::{FULL_WRITE_BYTES_MIN, SendClass, SendGrant};
 use crate::cluster::wire::BytesByPurpose;
 
 /// The lowest and highest limit on the bytes that one write takes from a non-urgent stream. Small writes matter because
@@ -202,8 +202,30 @@ impl SlowHopWriter {
         !self.urgent.out.is_empty() || self.background.announcing > 0
     }
 
+    /// Returns the write for a grant. Limits count bytes before compression, so it takes more until a packet is full.
+    pub fn poll_granted_write(
+        &mut self,
+        grant: SendGrant,
+        queue: &Mutex<HopQueue>,
+        source: &mut dyn HopFrameSource,
+        now: Instant,
+    ) -> io::Result<HopWrite> {
+        loop {
+            let rest = SendGrant { bytes: grant.bytes - self.next.bytes.len(), ..grant };
+            self.next = self.poll_write(self.limits_of(rest))?;
+            if self.next.bytes.len() >= FULL_WRITE_BYTES_MIN.min(grant.bytes) {
+                break;
+            }
+            self.encode(HopWriteSize::of(grant), queue, source, now);
+            if self.waiting_classes().get(grant.class as usize) != Some(&true) {
+                break;
+            }
+        }
+        Ok(std::mem::take(&mut self.next))
+    }
+
     /// Returns the limits of a write under a grant. Another class than the granted one adds its bytes if they fit as a whole.
-    pub fn limits_of(&self, SendGrant { class, bytes, .. }: SendGrant) -> HopWriteLimits {
+    fn limits_of(&self, SendGrant { class, bytes, .. }: SendGrant) -> HopWriteLimits {
         let limit = |of, stream: &HopRecordEncoder| {
             let is_taken = of == class || class != SendClass::Background && stream.out.len() <= bytes;
             if is_taken { bytes } else { 0 }
@@ -251,7 +273,7 @@ impl SlowHopWriter {
         write.has_question |= others.len() + forwards.len() + limits.background > 0;
         write.takes_room |= write.has_question;
         if urgent.len() + others.len() + forwards.len() + background.len() > 0 {
-            write.bytes = self.chunks.write([&urgent, &others, &forwards, &background])?;
+            write.bytes.append(&mut self.chunks.write([&urgent, &others, &forwards, &background])?);
         }
         Ok(write)
     }

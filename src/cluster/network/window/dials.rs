@@ -6,7 +6,7 @@ use std::time::Instant;
 use rumormq_gossip::probe::NetworkConditions;
 use tokio::sync::Notify;
 
-use super::{SendClass, SendDemand, SharedSendWindow};
+use super::{SendClass, SendDemand, SendGrant, SharedSendWindow};
 use crate::cluster::network::link_state::is_slow;
 use crate::machine::clock;
 
@@ -32,13 +32,7 @@ impl DialTurns {
     /// Takes the room for one dial, and returns whether there was any. On a fast network, a dial needs none.
     pub fn take(&mut self, class: SendClass, network: NetworkConditions, now: Instant) -> bool {
         if self.refused.is_none() && is_slow(network) {
-            // A node without links knows the queue only from its probes.
-            let demand = SendDemand {
-                classes: SendClass::ALL.map(|it| it == class),
-                shortest: network.delay,
-                is_shortest_doubtful: false,
-            };
-            match self.window.request(DIALS_SENDER_ID, &self.wake, demand, now) {
+            match self.request(Some(class), network, now) {
                 Ok(_) => self.window.handle_dial(DIALS_SENDER_ID, class, now),
                 Err(ask_again) => self.refused = Some(ask_again),
             }
@@ -48,11 +42,19 @@ impl DialTurns {
 
     /// Gives up the place in line, unless a dial waits. Returns when to ask for that dial again.
     pub fn finish(&mut self, network: NetworkConditions, now: Instant) -> Option<Instant> {
-        let nothing =
-            SendDemand { classes: Default::default(), shortest: network.delay, is_shortest_doubtful: false };
-        self.refused
-            .take()
-            .unwrap_or_else(|| self.window.request(DIALS_SENDER_ID, &self.wake, nothing, now).err().flatten())
+        self.refused.take().unwrap_or_else(|| self.request(None, network, now).err().flatten())
+    }
+
+    fn request(
+        &self,
+        class: Option<SendClass>,
+        network: NetworkConditions,
+        now: Instant,
+    ) -> Result<SendGrant, Option<Instant>> {
+        // A node without links knows the queue only from its probes.
+        let classes = SendClass::ALL.map(|it| Some(it) == class);
+        let demand = SendDemand { classes, shortest: network.delay, ..SendDemand::default() };
+        self.window.request(DIALS_SENDER_ID, &self.wake, demand, now)
     }
 }
 

@@ -11,10 +11,12 @@
 //! |---|---|
 //! | `turns` | is the pure state machine: it counts the bytes in flight, and chooses the link and the class that go next |
 //! | `size` | adjusts the limit to the queue that answers show |
+//! | `gathering` | says how long short messages wait for each other on a full network |
 //! | `shared` | lets the writers of all links use one state machine, and wakes them |
 //! | `dials` | lets handshakes take turns with the links |
 
 mod dials;
+mod gathering;
 mod shared;
 mod size;
 #[cfg(test)]
@@ -23,5 +25,5 @@ mod turns;
 
 pub use dials::DialTurns;
 pub use shared::SharedSendWindow;
-pub use size::PACKET_PAYLOAD_BYTES;
+pub use size::{FULL_WRITE_BYTES_MIN, PACKET_PAYLOAD_BYTES};
 pub use turns::{SendClass, SendDemand, SendGrant, SentPiece};

@@ -88,8 +88,9 @@ impl SharedSendWindow {
     }
 
     /// Returns whether messages for a link wait for room.
-    pub fn holds_messages(&self, link: u64) -> bool {
-        self.0.lock().window.demands().any(|(id, class, _)| id == link && class == SendClass::Messages)
+    pub fn holds_messages(&self, link: u64, now: Instant) -> bool {
+        let window = &self.0.lock().window;
+        window.demands().any(|(id, class, since)| id == link && class == SendClass::Messages && since <= now)
     }
 
     /// Returns the limit on unanswered bytes.

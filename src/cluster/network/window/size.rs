@@ -5,6 +5,8 @@ use std::time::{Duration, Instant};
 
 /// The bytes that fit into a packet, beside a ping and all headers.
 pub const PACKET_PAYLOAD_BYTES: usize = 1080;
+/// A shorter write leaves much of its packet unused.
+pub const FULL_WRITE_BYTES_MIN: usize = PACKET_PAYLOAD_BYTES * 3 / 4;
 /// The size of a new window, and of one that is not used.
 const INITIAL_WINDOW_BYTES: usize = 2 * PACKET_PAYLOAD_BYTES;
 /// The least size still carries a few readings in each round trip.
@@ -15,6 +17,11 @@ pub(super) const WINDOW_BYTES_MAX: usize = 8 << 20;
 const TARGET_QUEUEING_DELAY: Duration = Duration::from_millis(100);
 /// A later answer is taken to have waited for retransmissions, because networks drop packets that wait so long.
 const QUEUEING_DELAY_MAX: Duration = Duration::from_secs(1);
+/// The window stops growing if an answer takes this time plus two shortest round trips, with its wait in the socket. The
+/// transport then sends less than the window allows, and more would only wait in front of later frames.
+const SOCKET_DELAY_MAX: Duration = Duration::from_secs(4);
+/// In a smaller window, most lost packets are the last in flight, and only a timer reveals them.
+const LOSSY_WINDOW_BYTES: usize = 32 * PACKET_PAYLOAD_BYTES;
 /// A size that no answer has confirmed for this long is forgotten, because the network may have changed.
 const WINDOW_VALID_FOR: Duration = Duration::from_secs(10);
 /// The window halves after so many missing answers in a row.
@@ -83,8 +90,19 @@ impl WindowSize {
             (took.saturating_sub(shortest).min(QUEUEING_DELAY_MAX), room < 1.0);
         // A step goes half of the way, because its effect shows only one round trip later.
         let factor = if self.is_congested { 0.7 } else { f64::midpoint(1.0, room).clamp(1.125, 2.0) };
+        let factor = factor.min((SOCKET_DELAY_MAX + 2 * shortest).div_duration_f64(now - asked).max(1.0));
         let most = (2 * most_used).clamp(INITIAL_WINDOW_BYTES, WINDOW_BYTES_MAX);
         self.bytes = ((self.bytes as f64 * factor) as usize).clamp(WINDOW_BYTES_MIN, most);
+    }
+
+    /// Handles an answer on a link with waiting bytes, if probes have seen no queue lately. Returns whether it was so late that
+    /// it has waited for a retransmission timer. A small window then grows, or it would take minutes to leave that state.
+    pub fn handle_answer_without_queue(&mut self, asked: Instant, shortest: Duration, now: Instant) -> bool {
+        let is_starved = self.bytes < LOSSY_WINDOW_BYTES && now > asked + QUEUEING_DELAY_MAX + 2 * shortest;
+        if is_starved && asked >= self.round.began {
+            (self.bytes, self.misses, self.round) = (2 * self.bytes, 0, WindowRound::new(now));
+        }
+        is_starved
     }
 
     /// Handles that the shortest round trip is not known, so that no answer can show a queue.

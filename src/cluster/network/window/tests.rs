@@ -39,7 +39,7 @@ fn run((bytes_a_second, millis): (f64, u64), senders: &[Sender]) -> (Vec<f64>, D
             let demand = SendDemand {
                 classes: SendClass::ALL.map(|it| it == class),
                 shortest,
-                is_shortest_doubtful: false,
+                ..SendDemand::default()
             };
             for _ in 0..4 {
                 let Some(grant) = window.poll_grant(link, demand, now) else { break };
@@ -103,4 +103,76 @@ fn an_unused_window_begins_anew() {
     let initial = std::mem::replace(&mut window.size.bytes, 1 << 20);
     window.handle_time(began + Duration::from_secs(SECONDS));
     assert_eq!(window.size.bytes, initial);
+}
+
+#[test]
+fn only_short_messages_on_a_full_network_are_gathered() {
+    let (began, ms) = (Instant::now(), Duration::from_millis);
+    for (class, bytes, queueing, wait) in [
+        (SendClass::Messages, 30, Some(ms(100)), 600),
+        (SendClass::Messages, 30, Some(ms(4000)), 800),
+        (SendClass::Messages, 30, None, 0),
+        (SendClass::Messages, 1000, Some(ms(200)), 0),
+        (SendClass::Control, 30, Some(ms(200)), 0),
+    ] {
+        let mut window = SendWindow::new(began);
+        let demand =
+            SendDemand { classes: SendClass::ALL.map(|it| it == class), queueing, ..SendDemand::default() };
+        window.poll_grant(1, demand, began).expect("an empty window has room");
+        window.handle_written(1, SentPiece { class, bytes, has_ping: false }, began);
+        let mut now = began;
+        while window.poll_grant(1, demand, now).is_none() {
+            now = window.poll_timeout(now).expect("a time to ask again");
+        }
+        assert_eq!(now - began, ms(wait), "{bytes} bytes of {class:?} behind {queueing:?}");
+    }
+}
+
+#[test]
+fn a_transport_that_sends_less_neither_inflates_nor_resets_the_window() {
+    // Each piece waits in the socket, so the transport's own round trip shows no queue.
+    let (began, shortest, bytes_a_second) = (Instant::now(), Duration::from_millis(1600), 20_000.0);
+    let (mut window, mut answers, mut free_at) = (SendWindow::new(began), VecDeque::new(), began);
+    let class = SendClass::Messages;
+    let demand =
+        SendDemand { classes: SendClass::ALL.map(|it| it == class), shortest, ..SendDemand::default() };
+    for millis in (0..5000 * SECONDS).step_by(10) {
+        let now = began + Duration::from_millis(millis);
+        window.handle_time(now);
+        while let Some((_, asked)) = answers.pop_front_if(|(at, _)| *at <= now) {
+            window.handle_answer(1, asked, shortest, now);
+        }
+        if let Some(grant) = window.poll_grant(1, demand, now) {
+            window.handle_written(1, SentPiece { class, bytes: grant.bytes, has_ping: true }, now);
+            free_at = free_at.max(now) + Duration::from_secs_f64(grant.bytes as f64 / bytes_a_second);
+            answers.push_back((free_at + shortest, now));
+        }
+        let bytes = window.size.bytes;
+        assert!(millis < 30_000 || (32_000..320_000).contains(&bytes), "{bytes} bytes after {millis} ms");
+    }
+}
+
+#[test]
+fn retransmissions_let_a_small_window_grow_only_if_probes_see_no_queue() {
+    let (class, shortest) = (SendClass::Messages, Duration::from_millis(200));
+    for (queueing, sizes) in [(None, 32_000..70_000), (Some(Duration::ZERO), 1000..3000)] {
+        let mut now = Instant::now();
+        let mut window = SendWindow::new(now);
+        let demand = SendDemand {
+            classes: SendClass::ALL.map(|it| it == class),
+            shortest,
+            queueing,
+            ..SendDemand::default()
+        };
+        for _ in 0..10 {
+            while let Some(grant) = window.poll_grant(1, demand, now) {
+                window.handle_written(1, SentPiece { class, bytes: grant.bytes, has_ping: true }, now);
+            }
+            let asked = now;
+            now += Duration::from_secs(3);
+            window.handle_time(now);
+            window.handle_answer(1, asked, shortest, now);
+        }
+        assert!(sizes.contains(&window.size.bytes), "{} bytes with {queueing:?}", window.size.bytes);
+    }
 }

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use super::size::{PACKET_PAYLOAD_BYTES, WINDOW_BYTES_MAX, WindowSize};
+use super::gathering::GatheringTime;
+use super::size::{FULL_WRITE_BYTES_MIN, PACKET_PAYLOAD_BYTES, WINDOW_BYTES_MAX, WindowSize};
 use crate::cluster::network::link_state::FAST;
 
 const PIECE_BYTES_MAX: usize = 56 * PACKET_PAYLOAD_BYTES;
@@ -52,7 +53,7 @@ impl SendClass {
 }
 
 /// The traffic that waits on one link.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct SendDemand {
     /// Whether bytes wait, for each of [`SendClass::ALL`].
     pub classes: [bool; SendClass::ALL.len()],
@@ -60,6 +61,8 @@ pub struct SendDemand {
     pub shortest: Duration,
     /// Whether that round trip may include a queue. The window then keeps its least size, so that the queue can drain.
     pub is_shortest_doubtful: bool,
+    /// The queue that probes show, if the network was full lately.
+    pub queueing: Option<Duration>,
 }
 
 /// The permission for one write.
@@ -91,6 +94,7 @@ pub(super) struct SendWindow {
     /// The time for which each class has had traffic that waited on any link.
     pub waited: [Duration; SendClass::ALL.len()],
     updated: Instant,
+    gathering: GatheringTime,
     /// The last write of each class.
     served: [Instant; SendClass::ALL.len()],
     links: BTreeMap<u64, WindowLink>,
@@ -99,8 +103,11 @@ pub(super) struct SendWindow {
 #[derive(Debug, Default)]
 struct WindowLink {
     shortest: Duration,
-    /// Since when each class waits.
+    /// Since when each class waits. While messages are gathered, that is the end of the gathering.
     waiting: [Option<Instant>; SendClass::ALL.len()],
+    gathers_until: Option<Instant>,
+    /// Whether probes have measured the network, and have seen no queue lately.
+    is_without_queue: bool,
     flights: VecDeque<Flight>,
     /// The bytes that the link may have in flight outside the window. It is 0 unless the last answer was prompt.
     prompt_bytes: usize,
@@ -136,6 +143,7 @@ impl SendWindow {
         SendWindow {
             size: WindowSize::new(now),
             waited: Default::default(),
+            gathering: GatheringTime::default(),
             updated: now,
             served: [now; SendClass::ALL.len()],
             links: BTreeMap::new(),
@@ -171,10 +179,17 @@ impl SendWindow {
         if demand.is_shortest_doubtful {
             self.size.handle_doubt();
         }
+        if let Some(queueing) = demand.queueing {
+            self.gathering.handle_queue(queueing, now);
+        }
         let link = self.links.entry(id).or_default();
         (link.shortest, link.is_writing) = (demand.shortest, false);
+        link.is_without_queue = demand.queueing.is_none() && !demand.is_shortest_doubtful;
         for (since, waits) in link.waiting.iter_mut().zip(demand.classes) {
             *since = waits.then(|| since.unwrap_or(now));
+        }
+        if let Some(since) = &mut link.waiting[SendClass::Messages as usize] {
+            *since = link.gathers_until.map_or(*since, |until| until.max(*since));
         }
         let prompt_bytes = link.prompt_bytes;
         let (_, class) = self.turn_outside(id).or_else(|| self.turn(now)).filter(|(next, _)| *next == id)?;
@@ -201,9 +216,12 @@ impl SendWindow {
     pub fn handle_written(&mut self, id: u64, piece: SentPiece, now: Instant) {
         let link = self.links.entry(id).or_default();
         let round_trip = link.shortest + self.size.queueing;
-        let ends = now + if piece.has_ping { ANSWER_OVERDUE_AFTER + 4 * round_trip } else { round_trip };
+        let ends = now + if piece.has_ping { overdue_after(round_trip) } else { round_trip };
         link.flights.push_back(Flight { piece, written: now, ends });
         if link.prompt_bytes == 0 {
+            if piece.class == SendClass::Messages && piece.bytes < FULL_WRITE_BYTES_MIN {
+                link.gathers_until = Some(now + self.gathering.at(now));
+            }
             self.served[piece.class as usize] = now;
             self.size.handle_use(self.used(|_| true));
         }
@@ -224,8 +242,14 @@ impl SendWindow {
         // The times in pings are rounded down.
         let (asked, in_flight) = (asked + Duration::from_micros(10), link.bytes(|_| true));
         link.flights.retain(|it| it.written > asked);
+        // The link advances, so later answers are not overdue, even if their pings wait in its socket.
+        let overdue = now + overdue_after(link.shortest + self.size.queueing);
+        link.flights.iter_mut().filter(|it| it.piece.has_ping).for_each(|it| it.ends = overdue);
         // An overdue answer has waited for retransmissions, or for the end of an outage (Karn's algorithm).
-        if std::mem::take(&mut link.is_overdue) {
+        let was_overdue = std::mem::take(&mut link.is_overdue);
+        let is_held =
+            link.is_without_queue && link.prompt_bytes == 0 && link.waiting.iter().any(Option::is_some);
+        if is_held && self.size.handle_answer_without_queue(asked, link.shortest, now) || was_overdue {
             return;
         }
         if now <= asked + FAST {
@@ -253,8 +277,8 @@ impl SendWindow {
     /// Returns when room may become free without an answer.
     pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let ends = self.links.values().flat_map(|link| &link.flights).map(|it| it.ends);
-        let starving = self.demands().map(|(id, class, since)| self.starves_at(id, class, since));
-        ends.chain(starving).filter(|at| now < *at).min()
+        let waits = self.demands().flat_map(|(id, class, since)| [since, self.starves_at(id, class, since)]);
+        ends.chain(waits).filter(|at| now < *at).min()
     }
 
     /// Returns the turn of a link that answers promptly. Such a link waits for no other.
@@ -272,14 +296,16 @@ impl SendWindow {
             |id, class, since| used[class as usize] == 0 && now >= self.starves_at(id, class, since);
         let has_room = |id, class| match class {
             SendClass::Background => all < size,
-            // Background cannot take the room of other classes. A first piece for each peer needs none while answers are in time.
+            // Background cannot take the room of other classes. While answers are in time, a first piece for each peer needs
+            // none, nor does a first piece of control.
             _ => {
-                all - background + background.min(size / 2) < size
-                    || !self.size.is_congested && self.links[&id].flights.is_empty()
+                let is_first = self.links[&id].flights.is_empty()
+                    || class == SendClass::Control && used[class as usize] == 0;
+                all - background + background.min(size / 2) < size || !self.size.is_congested && is_first
             }
         };
-        let turns =
-            self.demands().map(|(id, class, since)| (!is_starving(id, class, since), class, since, id));
+        let due = self.demands().filter(|(.., since)| *since <= now);
+        let turns = due.map(|(id, class, since)| (!is_starving(id, class, since), class, since, id));
         let turns = turns.filter(|(is_served, class, _, id)| !is_served || has_room(*id, *class));
         turns.min().map(|(_, class, _, id)| (id, class))
     }
@@ -300,4 +326,8 @@ impl SendWindow {
         let slow = self.links.values().filter(|link| link.prompt_bytes == 0 && !link.is_overdue);
         slow.map(|link| link.bytes(&counts)).sum()
     }
+}
+
+fn overdue_after(round_trip: Duration) -> Duration {
+    ANSWER_OVERDUE_AFTER + 4 * round_trip
 }
