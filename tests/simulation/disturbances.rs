@@ -3,6 +3,7 @@
 //! | event | what happens |
 //! |---|---|
 //! | `leave` | The cluster has run on `lan`. Then the network becomes the slow one. |
+//! | `leave_idle` | As `leave`, but the readings begin only two minutes later. |
 //! | `fades` | The whole channel is dead for 1 to 4 s, every 10 to 20 s. |
 //! | `ferry` | The last node is in range for 20 s in every 2 minutes. |
 //! | `picture` | A client retains 100 kB of random bytes. |
@@ -253,6 +254,16 @@ fn leave(seed: u64, network: NetworkProfile) -> Vec<String> {
     findings
 }
 
+fn leave_idle(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, named("lan"), network);
+    trial.script.nodes.world.network().take_sent();
+    trial.script.nodes.world.network().change_to(network);
+    trial.run(120);
+    trial.readings =
+        Some(Readings::start(&mut trial.script, Load { bytes: 100, every: 1000, lasts: 3 * MINUTE }));
+    trial.finish(usual_delay_max(network), None)
+}
+
 /// Leaves a LAN on which each node reaches only its neighbours.
 fn leave_as_chain(seed: u64, network: NetworkProfile) -> Vec<String> {
     let mut trial = Trial::start(seed, named("lan"), network);
@@ -394,6 +405,12 @@ fn a_channel_that_stays_dead_has_findings() {
 #[ignore = "slow"]
 fn nodes_leave_a_lan_and_return() {
     check_on_slow_network(leave);
+}
+
+#[test]
+#[ignore = "slow"]
+fn idle_nodes_leave_a_lan() {
+    check_on_slow_network(leave_idle);
 }
 
 #[test]

@@ -23,14 +23,17 @@ Event = Callable[[RumorMq, Figures], Iterator[None]]
 
 
 def measure(cluster: RumorMq, name: str, seconds: float, patience: float) -> Figures:
-    """Plays an event. For `leave` and `newcomer`, the cluster has to be started on a LAN."""
+    """Plays an event. For `leave`, `leave_idle` and `newcomer`, the cluster has to be started on a LAN."""
     if name == "newcomer":
         retain(cluster, 1000, 5000)
         poll(lambda: all_retain(cluster, 1000), patience, 1)
         cluster.network.channel.act_as_lan(False)
         time.sleep(WINDOW)
     figures: Figures = {}
-    deaths, steps, offered = cluster.all_deaths(), EVENTS[name](cluster, figures), [sent_bytes(cluster)]
+    deaths, steps, offered = cluster.all_deaths(), EVENTS[name](cluster, figures), [(time.monotonic(), sent_bytes(cluster))]
+    if name == "leave_idle":
+        cluster.network.channel.act_as_lan(False)
+        offered = [(time.monotonic(), sent_bytes(cluster)) for _ in paced(1, 4 * WINDOW)]
     with closing(Readings("plant", is_persistent=True)) as flow:
         flow.connect(cluster.hosts[1 : -1 if name == "ferry" else None], cluster.hosts[0])
         for turn, _ in enumerate(paced(len(flow.sensors), seconds)):
@@ -39,19 +42,32 @@ def measure(cluster: RumorMq, name: str, seconds: float, patience: float) -> Fig
                 if cluster.network.channel.is_lan.value:
                     offered.clear()
                 next(steps, None)
-                offered.append(sent_bytes(cluster))
+                offered.append((time.monotonic(), sent_bytes(cluster)))
             flow.publish()
         for number in range(len(cluster.hosts)):
             cluster.network.channel.unplug(number, False)
         Meter(cluster).time_until(flow.is_complete, patience)
-        most = max(after - before for before, after in zip(offered, offered[WINDOW:], strict=False))
-        figures["offered_percent"] = 800 * most / WINDOW / (cluster.network.profile.bits_per_second or math.inf)
+        figures["offered_percent"] = 800 * highest_rate(offered) / (cluster.network.profile.bits_per_second or math.inf)
         return figures | delivery(flow) | {"false_deaths": cluster.all_deaths() - deaths}
+
+
+def highest_rate(samples: list[tuple[float, int]]) -> float:
+    """Returns the most bytes a second over a window, from times and byte counts. A slow step leaves a gap between two samples."""
+    rates = []
+    for began, before in samples:
+        ends = ((after - before) / (ended - began) for ended, after in samples if ended >= began + WINDOW)
+        rates.append(next(ends, 0.0))
+    return max(rates)
 
 
 def leave(cluster: RumorMq, _: Figures) -> Iterator[None]:
     yield from wait(10)
     cluster.network.channel.act_as_lan(False)
+
+
+def leave_idle(_cluster: RumorMq, _: Figures) -> Iterator[None]:
+    """The nodes have left their LAN two minutes before the first client connects."""
+    return iter(())
 
 
 def fades(cluster: RumorMq, _: Figures) -> Iterator[None]:
@@ -95,7 +111,7 @@ def newcomer(cluster: RumorMq, figures: Figures) -> Iterator[None]:
     return transfer(cluster, figures, cluster.invite, 1000, 1000 * 5000)
 
 
-EVENTS: dict[str, Event] = {it.__name__: it for it in (leave, fades, ferry, picture, newcomer)}
+EVENTS: dict[str, Event] = {it.__name__: it for it in (leave, leave_idle, fades, ferry, picture, newcomer)}
 
 
 def transfer(cluster: RumorMq, figures: Figures, begin: Callable[[], None], messages: int, size: int) -> Iterator[None]:
