@@ -16,15 +16,13 @@ const PROBES_PER_DEAD_MEMBER_CHECK: u32 = 3;
 const PROBE_BURST_SIZE: u32 = 3;
 /// A member that does not answer datagrams gets one with every so many probes on its link.
 const LINK_PROBES_PER_DATAGRAM: u32 = 8;
-/// A queue can fill faster than it is measured. The patience allows for one of so many shortest round trips, up to this time.
-const QUEUE_DELAY_SPIKE_ALLOWANCE: (u32, Duration) = (150, Duration::from_secs(2));
 /// A node that hears nothing counts as cut off after three probes for each of so many members.
 const SILENT_MEMBERS_WHEN_CUT_OFF: u32 = 3;
 /// The least members that a roll call asks, if there are so many. It asks more if the pace allows it.
 const ROLL_CALL_MEMBERS_MIN: usize = 8;
 /// The round trips between two probes of such a node. More probes would only fill the queue for the end of the outage.
 const CUT_OFF_PROBE_GAP_ROUND_TRIPS: u32 = 3;
-/// A network with round trips up to this is too fast to hold such a queue.
+/// On a network with round trips up to this, probes are not paced.
 const FAST_NETWORK_ROUND_TRIP_MAX: Duration = Duration::from_millis(10);
 
 #[derive(Clone, Copy, Debug)]
@@ -103,10 +101,7 @@ impl FailureDetector {
 
     /// Returns the time from the first unanswered probe to the verdict.
     pub(super) fn patience(&self, member: &ProbedMember) -> Duration {
-        let network = self.conditions();
-        let round_trip = if network.is_lan_doubtful { network.delay } else { network.shortest() };
-        let queue = (round_trip.saturating_sub(FAST_NETWORK_ROUND_TRIP_MAX) * QUEUE_DELAY_SPIKE_ALLOWANCE.0)
-            .min(QUEUE_DELAY_SPIKE_ALLOWANCE.1);
+        let queue = self.conditions().unseen_queue();
         let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
         // If other members are silent too, a slow channel may have faded. It then needs time to empty its queue.
         let may_fade = member.check.is_some_and(|check| check.probes < self.shared_probes);

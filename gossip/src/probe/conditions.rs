@@ -18,6 +18,10 @@ const DOUBTFUL_RTT_AND_SAMPLES: (Duration, u32) = (Duration::from_millis(300), 6
 const LOSS_ESTIMATE_WINDOW_PROBES: f64 = 32.0;
 /// The network is strained if its queue is longer than half of its shortest round trip and this time.
 const CONGESTION_QUEUE_DELAY: Duration = Duration::from_millis(100);
+/// On a slow network, a single answer with so long a queue shows that the network is thin. Further ones may be seconds away.
+const SUDDEN_QUEUE_DELAY: Duration = Duration::from_secs(1);
+/// Timeouts allow for a queue of so many times the round trip beyond a LAN's, up to this time.
+const QUEUE_DELAY_SPIKE_ALLOWANCE: (u32, Duration) = (150, Duration::from_secs(2));
 /// With a shortest round trip below the first time, a delay below the second is that of busy processors, and is left out.
 const LAN_RTT_AND_IGNORED_DELAY: (Duration, Duration) =
     (Duration::from_millis(10), Duration::from_millis(400));
@@ -69,6 +73,13 @@ impl NetworkConditions {
     /// Returns whether the network is full, so that all traffic which can wait should.
     pub fn is_network_congested(&self) -> bool {
         self.queueing > self.shortest() / 2 + CONGESTION_QUEUE_DELAY
+    }
+
+    /// Returns the queue that every timeout has to allow for, because it can fill faster than it is measured. A LAN has none.
+    pub fn unseen_queue(&self) -> Duration {
+        let round_trip = if self.is_lan_doubtful { self.delay } else { self.shortest() };
+        let (factor, most) = QUEUE_DELAY_SPIKE_ALLOWANCE;
+        (factor * round_trip.saturating_sub(LAN_RTT_AND_IGNORED_DELAY.0)).min(most)
     }
 
     /// Returns the least time between two pieces of background work of one kind. All nodes see the queue of a shared channel,
@@ -193,7 +204,8 @@ impl NetworkConditionsMeter {
         self.former_mean = self.mean.unwrap_or(took);
         self.mean = Some((7 * self.former_mean + took) / 8);
         self.recent.truncate(SUSTAINED_DELAY_SAMPLES - 1);
-        self.recent.push_front((took, took.saturating_sub(shortest.or(self.all.least()).unwrap_or(took))));
+        let queueing = took.saturating_sub(shortest.or(self.all.least()).unwrap_or(took));
+        self.recent.push_front((took, queueing));
         (self.conditions.delay, self.conditions.queueing) =
             self.recent.iter().copied().min().unwrap_or_default();
         (self.conditions.measured, self.conditions.is_lan_doubtful) = (self.conditions.delay, false);
@@ -204,6 +216,7 @@ impl NetworkConditionsMeter {
         }
         self.measured = Some(now);
         let has_queue = self.conditions.is_network_congested()
+            || queueing >= SUDDEN_QUEUE_DELAY && self.all.least() >= Some(LATE_FOR_LAN)
             || self.conditions.is_thin && self.conditions.queueing > CONGESTION_QUEUE_DELAY / 4;
         self.relapses = (self.relapses + u32::from(has_queue && !self.conditions.is_thin))
             .min(LOW_BANDWIDTH_BACKOFF_STEPS_MAX);

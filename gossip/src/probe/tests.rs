@@ -186,6 +186,17 @@ fn the_delay_of_a_slow_network_counts_from_its_first_answer_on() {
 }
 
 #[test]
+fn one_very_late_answer_makes_only_a_slow_network_thin() {
+    for (usual, is_thin) in [(1, false), (54, true)] {
+        let (mut meter, now) = (super::conditions::NetworkConditionsMeter::default(), Instant::now());
+        for millis in [usual, usual, usual, 1400] {
+            meter.handle_answer(Duration::from_millis(millis), None, now);
+        }
+        assert_eq!(meter.conditions.is_thin, is_thin, "after answers of {usual} ms");
+    }
+}
+
+#[test]
 fn a_long_first_round_trip_is_doubted_until_it_is_steady_or_sampled_enough() {
     let doubts = |answers: &[u64]| {
         let (mut meter, now) = (super::conditions::NetworkConditionsMeter::default(), Instant::now());

@@ -74,16 +74,18 @@ pub async fn watch(
             Some(interval) => interval,
             None => idle_ping_interval(cluster, link, network, is_peer_behind_nat),
         };
+        let answers_probes = cluster.transport.answers_since(&link.incarnation_id).is_some();
         let is_only_slow = network.is_thin && link.transport == LinkTransport::Tcp
             || network.is_lan_doubtful
-            || network.loss > 0.0
-                && network.shortest() > FAST
-                && cluster.transport.answers_since(&link.incarnation_id).is_some();
+            || network.loss > 0.0 && network.shortest() > FAST && answers_probes;
         let slack = peer.gauge.lock().extra_ping_timeout()
             + if is_only_slow {
                 (SLOW_LINK_EXTRA_SILENCE_TIMEOUT.0 * network.delay).min(SLOW_LINK_EXTRA_SILENCE_TIMEOUT.1)
-            } else {
+            } else if answers_probes {
                 Duration::ZERO
+            } else {
+                // The probes may wait in the same queue as the ping.
+                network.unseen_queue()
             };
         // Keep pinging a peer that owes an acknowledgement: publishers wait for it only while it is heard.
         let is_awaited =
