@@ -251,7 +251,7 @@ impl PeerPaths {
             };
             let route = links.get(&path.first).filter(|_| !path.through.is_empty()).map(|via| RelayPath {
                 via: via.clone(),
-                head: Arc::new(RoutedHead::new(me.clone(), incarnation_id.clone())),
+                head: Arc::new(RoutedHead::on_path(me.clone(), incarnation_id.clone(), path.id)),
                 path: path.id,
                 through: path.through.clone(),
                 is_sound: path.is_sound,

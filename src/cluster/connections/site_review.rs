@@ -310,10 +310,11 @@ impl Cluster {
             let near = context.path_to(&route.holder).map(|path| path.through).unwrap_or_default();
             let holder = Some(&route.holder).filter(|holder| **holder != me);
             let ends = holder.into_iter().chain([&route.far_end]).filter(|it| *it != incarnation_id);
+            let path = route.path ^ holder.and_then(|it| context.way_to(it)).map_or(0, |(_, path)| path);
             let way = RelayPath {
                 via,
-                head: Arc::new(RoutedHead::new(me.clone(), incarnation_id.clone())),
-                path: route.path ^ holder.and_then(|it| context.way_to(it)).map_or(0, |(_, path)| path),
+                head: Arc::new(RoutedHead::on_path(me.clone(), incarnation_id.clone(), path)),
+                path,
                 through: near.into_iter().chain(ends.map(|it| it.name.clone())).collect(),
                 is_sound: true,
                 convoy: Some(review.convoys.entry(member.site.clone()).or_default().clone()),

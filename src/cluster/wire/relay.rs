@@ -45,8 +45,8 @@ pub fn read<H: serde::de::DeserializeOwned>(body: &[u8]) -> Option<(H, &[u8])> {
     postcard::take_from_bytes(body).ok()
 }
 
-/// The most hops of a frame. The limit ends routing loops while nodes disagree on the topology.
-const HOPS_MAX: u8 = 128;
+/// The hops that every frame may take. A limit ends routing loops while nodes disagree on the topology.
+const HOP_LIMIT_MIN: u8 = 128;
 
 /// The two ends of routed frames.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -59,7 +59,13 @@ pub struct RoutedHead {
 
 impl RoutedHead {
     pub fn new(from: IncarnationId, to: IncarnationId) -> RoutedHead {
-        RoutedHead { from, to, hops: HOPS_MAX }
+        RoutedHead { from, to, hops: HOP_LIMIT_MIN }
+    }
+
+    /// Returns the header for frames on the path with this hash. Paths start with different hop limits, so that the receiver can
+    /// tell two of equal length apart, and drops a QoS 0 message that a later one has overtaken [MQTT-4.6.0-6].
+    pub fn on_path(from: IncarnationId, to: IncarnationId, path: u64) -> RoutedHead {
+        RoutedHead { from, to, hops: HOP_LIMIT_MIN + (path % u64::from(u8::MAX - HOP_LIMIT_MIN)) as u8 }
     }
 
     /// Returns the header for frames that go only to `to`, the other end of a link. Both its ends are set to `to`.
