@@ -193,8 +193,26 @@ pub struct NetworkConditionsMeter {
 }
 
 impl NetworkConditionsMeter {
-    /// Handles a round trip. `shortest` is the shortest one to the same member.
+    /// Handles the round trip of a datagram. `shortest` is the shortest one to the same member.
     pub fn handle_answer(&mut self, took: Duration, shortest: Option<Duration>, now: Instant) {
+        let least = self.all.least().filter(|least| *least >= LATE_FOR_LAN);
+        let is_sudden_queue =
+            least.is_some_and(|least| took >= shortest.unwrap_or(least) + SUDDEN_QUEUE_DELAY);
+        self.handle_sample(took, shortest, is_sudden_queue, now);
+    }
+
+    /// Handles a round trip on a link. A single one shows no queue, because it may include retransmissions.
+    pub(super) fn handle_link_answer(&mut self, took: Duration, now: Instant) {
+        self.handle_sample(took, None, false, now);
+    }
+
+    fn handle_sample(
+        &mut self,
+        took: Duration,
+        shortest: Option<Duration>,
+        is_sudden_queue: bool,
+        now: Instant,
+    ) {
         // A queue of the former network says nothing about a LAN.
         if took < LAN_RTT_AND_IGNORED_DELAY.0 && self.all.least() >= Some(LATE_FOR_LAN) {
             (self.strained, self.conditions.is_thin) = (None, false);
@@ -216,7 +234,7 @@ impl NetworkConditionsMeter {
         }
         self.measured = Some(now);
         let has_queue = self.conditions.is_network_congested()
-            || queueing >= SUDDEN_QUEUE_DELAY && self.all.least() >= Some(LATE_FOR_LAN)
+            || is_sudden_queue
             || self.conditions.is_thin && self.conditions.queueing > CONGESTION_QUEUE_DELAY / 4;
         self.relapses = (self.relapses + u32::from(has_queue && !self.conditions.is_thin))
             .min(LOW_BANDWIDTH_BACKOFF_STEPS_MAX);

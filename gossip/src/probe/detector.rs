@@ -341,7 +341,7 @@ impl FailureDetector {
     pub fn handle_round_trip(&mut self, took: Duration, now: Instant) {
         let is_timed = self.meter.measured.is_none() || now >= self.resumed + took;
         if is_timed && self.meter.measured.is_none_or(|at| now >= at + took.max(self.horizon)) {
-            self.meter.handle_answer(took.min(ROUND_TRIP_MAX), None, now);
+            self.meter.handle_link_answer(took.min(ROUND_TRIP_MAX), now);
         }
         let is_probed = |it: &ProbedMember| {
             it.health.is_live() && (1..OUT_OF_DIRECT_REACH_THRESHOLDS.0).contains(&it.misses)

@@ -189,9 +189,11 @@ fn the_delay_of_a_slow_network_counts_from_its_first_answer_on() {
 fn one_very_late_answer_makes_only_a_slow_network_thin() {
     for (usual, is_thin) in [(1, false), (54, true)] {
         let (mut meter, now) = (super::conditions::NetworkConditionsMeter::default(), Instant::now());
-        for millis in [usual, usual, usual, 1400] {
-            meter.handle_answer(Duration::from_millis(millis), None, now);
-        }
+        let (late, prompt) = (Duration::from_millis(1400), Duration::from_millis(usual));
+        (0..3).for_each(|_| meter.handle_answer(prompt, None, now));
+        meter.handle_link_answer(late, now);
+        assert!(!meter.conditions.is_thin, "a link may have retransmitted");
+        meter.handle_answer(late, None, now);
         assert_eq!(meter.conditions.is_thin, is_thin, "after answers of {usual} ms");
     }
 }
