@@ -98,6 +98,7 @@ impl PeerPaths {
             links.values().for_each(|link| link.wake_watch.notify_one());
         }
         if is_new_kind || is_changed {
+            tracing::trace!(own = ?state.own, published = ?state.published, ?network, is_held, "paths are computed");
             state.paths = state.graph.paths(origin_id_of(&me), &state.own);
             // On a shared channel, two hops take twice the airtime of one.
             state.paths.extend(

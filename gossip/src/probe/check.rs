@@ -314,6 +314,7 @@ impl FailureDetector {
         });
         check.probed_way = way.map(|way| way.id).or(check.probed_way);
         let is_spared = way.is_some()
+            && !self.meter.conditions.is_lan_doubtful
             && member.misses >= PROBES_PER_LIVENESS_CHECK / 2
             && member.spared_datagrams < LINK_PROBES_PER_DATAGRAM;
         member.spared_datagrams = if is_spared { member.spared_datagrams + 1 } else { 0 };

@@ -157,7 +157,8 @@ impl FailureDetector {
             Some(MemberConnectionKind::Link) => {
                 let is_new = member.last_datagram == 0;
                 self.set_health(id, MemberLiveness::Alive, now);
-                if is_new {
+                // The late answers that raised a doubt may have waited out an outage, which has now ended.
+                if is_new || self.conditions().is_lan_doubtful {
                     self.probe_directly(id, ProbePacketBody::Probe { next_within: 0, suspected: None }, now);
                 }
             }
@@ -296,6 +297,9 @@ impl FailureDetector {
             && member.has_connection_of_kind(MemberConnectionKind::Link)
         {
             member.round_trips.handle_answer(took);
+            if self.meter.conditions.is_lan_doubtful {
+                self.meter.handle_link_answer(took, now);
+            }
         }
         (echo >= member.died).then_some(())?;
         if is_datagram == Some(true) {
@@ -337,10 +341,12 @@ impl FailureDetector {
     }
 
     /// Handles a round trip that the application has measured on a link. It counts only while no datagram comes back: at the
-    /// start, without UDP, on a network that drops most packets, and just after the end of a LAN.
+    /// start, without UDP, on a network that drops most packets, and just after the end of a LAN. One that is in time for a LAN
+    /// always ends a doubt about it.
     pub fn handle_round_trip(&mut self, took: Duration, now: Instant) {
         let is_timed = self.meter.measured.is_none() || now >= self.resumed + took;
-        if is_timed && self.meter.measured.is_none_or(|at| now >= at + took.max(self.horizon)) {
+        let ends_doubt = self.conditions().is_lan_doubtful && took < LATE_FOR_LAN;
+        if ends_doubt || is_timed && self.meter.measured.is_none_or(|at| now >= at + took.max(self.horizon)) {
             self.meter.handle_link_answer(took.min(ROUND_TRIP_MAX), now);
         }
         let is_probed = |it: &ProbedMember| {

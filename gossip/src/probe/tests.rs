@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use network::Network;
 
+use super::member::{MemberConnection, MemberConnectionKind};
 use super::packet::{ProbePacket, ProbePacketBody};
 
 const SEEDS: Range<u64> = 0..20;
@@ -233,6 +234,34 @@ fn a_late_answer_on_a_link_slows_the_probes_until_a_datagram_is_in_time() {
     network.cut.clear();
     network.run(3000);
     assert!(!network.nodes[0].conditions().is_lan_doubtful);
+}
+
+/// A ping that has waited out an outage looks like the first sign of a slow network.
+#[test]
+fn a_doubt_from_an_outage_ends_with_the_first_sign_of_the_lan() {
+    let link = |id| MemberConnection {
+        id,
+        kind: MemberConnectionKind::Link,
+        is_relay: false,
+        round_trip: Duration::ZERO,
+    };
+    for (sign, within) in [("a new link", 10), ("a prompt ping", 0), ("a regular probe", 2000)] {
+        let mut network = Network::settled(2, 1);
+        let other = network.ids[1];
+        network.nodes[0].handle_way(other, Some(link(1)), network.now);
+        network.nodes[0].members.get_mut(&other).unwrap().misses = 12;
+        network.nodes[0].meter.lan_confirmed = Some(network.now - Duration::from_secs(3));
+        network.nodes[0].handle_round_trip(Duration::from_secs(2), network.now);
+        assert!(network.nodes[0].conditions().is_lan_doubtful);
+        match sign {
+            "a new link" => network.nodes[0].handle_way(other, Some(link(2)), network.now),
+            "a prompt ping" => network.nodes[0].handle_round_trip(Duration::from_millis(1), network.now),
+            _ => {}
+        }
+        network.carry_out(0, None);
+        network.run(within);
+        assert!(!network.nodes[0].conditions().is_lan_doubtful, "{sign}");
+    }
 }
 
 #[test]

@@ -128,7 +128,7 @@ impl Network {
         }
     }
 
-    fn carry_out(&mut self, node: usize, back: Option<(usize, bool)>) {
+    pub fn carry_out(&mut self, node: usize, back: Option<(usize, bool)>) {
         while let Some(event) = self.nodes[node].poll_event() {
             if let DetectorEvent::Health(id, _, MemberLiveness::Dead) = event {
                 self.deaths.push((self.now, node, self.index(id)));
