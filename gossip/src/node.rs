@@ -23,6 +23,7 @@ mod beat;
 mod departed;
 mod digest;
 mod far;
+mod gathering;
 mod lags;
 mod members;
 mod merge;
@@ -137,6 +138,7 @@ pub struct Node {
     /// See [`Node::handle_network`].
     round_trip: Duration,
     pause: Duration,
+    gathering: gathering::Gathering,
 }
 
 /// A replicated set, as declared at construction. It must be the same on all nodes.
@@ -257,6 +259,7 @@ impl Node {
             stirred: now,
             round_trip: Duration::ZERO,
             pause: Duration::ZERO,
+            gathering: Default::default(),
             config,
             me,
             started: now,
@@ -296,10 +299,10 @@ impl Node {
     }
 
     fn handle_local_write(&mut self, set: SetId, seq: u64, now: Instant) {
-        if !self.links.is_empty() && self.paths.is_awaited(set) {
+        if !self.links.is_empty() && self.paths.is_awaited(set) && self.gathering.until(now).is_none() {
             self.settlement[usize::from(set.0)].sample(seq, now);
         }
-        self.push_own_change(set, now);
+        self.push_own_change(set, seq.saturating_sub(1), now);
     }
 
     /// Requests an [`Event::Settled`]. It comes once every live member that can be reached has applied `seq` of this
@@ -308,6 +311,7 @@ impl Node {
     /// # Panics
     /// If there is no such set.
     pub fn await_settled(&mut self, set: SetId, seq: u64, now: Instant) {
+        self.release_gathered(set);
         if self.waits_for_other_sites(set) {
             self.request_cross_site_acks(set, seq, false);
         }
@@ -563,6 +567,10 @@ impl Node {
     /// Returns the next message for a linked peer. A link that is full may drop it: the loss is made up for within
     /// [`Config::pull_timeout`] or two [`Config::digest_interval`]s.
     pub fn poll_transmit(&mut self) -> Option<(IncarnationId, Message)> {
+        if !self.far_outbox.is_empty() {
+            // Members without a link get this node's changes from its peers.
+            self.set_ids().for_each(|set| self.release_gathered(set));
+        }
         while let Some((peer, outgoing)) = self.outbox.pop_front() {
             let message = match outgoing {
                 PendingMessage::Push(set, incarnation_id) => self.make_push(&peer, set, incarnation_id),
@@ -574,6 +582,7 @@ impl Node {
             };
             if let Some(message) = message {
                 self.note_lane_progress_sent(&peer, &message);
+                self.release_gathered_for(&peer);
                 self.counters.delta_sent += u64::from(matches!(message, Message::Delta(_)));
                 return Some((peer, message));
             }

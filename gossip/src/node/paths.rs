@@ -72,7 +72,8 @@ impl Node {
     /// Asks again for the acknowledgements that have been missing since the last review. A path that changes loses them, and
     /// no digest makes up for that.
     pub(super) fn review_paths(&mut self, now: Instant) {
-        let heads = self.set_ids().map(|set| self.head(set).seq).collect();
+        let is_gathered = |set| self.links.values().any(|link| link.gathers(set));
+        let heads = self.set_ids().map(|set| if is_gathered(set) { 0 } else { self.head(set).seq }).collect();
         let reviewed = std::mem::replace(&mut self.paths.reviewed, heads);
         for incarnation_id in
             self.paths.members.iter().filter(|incarnation_id| !self.graph.answers(incarnation_id, now))

@@ -35,12 +35,21 @@ pub(super) struct LanePush {
     queued: bool,
     /// Whether changes are being collected for the next push.
     collecting: bool,
+    /// Until when the changes are [gathered](super::gathering), if all of them are lazy.
+    gathers_until: Option<Instant>,
     /// The peer requests what it lacks, and will have this sequence number afterwards. Pushes would only duplicate
     /// that.
     suspended_until: Option<u64>,
 }
 
 impl LanePush {
+    /// Ends the gathering. Returns whether a push has to be put into the outbox.
+    pub(super) fn end_gathering(&mut self) -> bool {
+        let is_due = self.gathers_until.take().is_some() && !self.queued && self.suspended_until.is_none();
+        (self.queued, self.collecting) = (self.queued || is_due, self.collecting && !is_due);
+        is_due
+    }
+
     fn note_applied_up_to(&mut self, seq: u64) {
         if self.suspended_until.is_some_and(|version| seq >= version) {
             self.suspended_until = None;
@@ -83,6 +92,12 @@ impl LinkSync {
         }
     }
 
+    /// Returns whether this node's changes of a set are being gathered for the peer.
+    pub(super) fn gathers(&self, set: SetId) -> bool {
+        let push = self.pushes.get(&MemberSlot::OWN).and_then(|it| it.by_set.get(usize::from(set.0)));
+        push.is_some_and(|push| push.gathers_until.is_some())
+    }
+
     /// Forgets the lanes of a dropped incarnation.
     pub(super) fn forget_lane(&mut self, lane: MemberSlot) {
         self.pushes.remove(&lane);
@@ -90,7 +105,7 @@ impl LinkSync {
         self.told.iter_mut().for_each(|told| told.lanes.forget(lane));
     }
 
-    fn push_mut(&mut self, set: SetId, lane: MemberSlot) -> Option<&mut LanePush> {
+    pub(super) fn push_mut(&mut self, set: SetId, lane: MemberSlot) -> Option<&mut LanePush> {
         self.pushes.get_mut(&lane)?.by_set.get_mut(usize::from(set.0))
     }
 
@@ -113,14 +128,16 @@ impl LinkSync {
 }
 
 impl Node {
-    /// Pushes a change of this node's own lane to all linked peers.
-    pub(super) fn push_own_change(&mut self, set: SetId, now: Instant) {
+    /// Pushes the changes of this node's own lane after `former` to all linked peers.
+    pub(super) fn push_own_change(&mut self, set: SetId, former: u64, now: Instant) {
         let me = self.me.clone();
         let seq = self.sets[usize::from(set.0)].head().seq;
         self.resume_periodic_reviews(now);
         self.offer_on_wan_links(set, &me, &me, now);
         for (peer, link) in &mut self.links {
             let Some(push) = link.get_or_begin_push(set, &me, MemberSlot::OWN) else { continue };
+            let until = self.gathering.until(now);
+            push.gathers_until = until.and(push.gathers_until.or(until.filter(|_| push.sent >= former)));
             if push.is_ready(seq, now, &self.config, &mut self.next_flush) {
                 self.outbox.push_back((peer.clone(), PendingMessage::Push(set, me.clone())));
             }
@@ -268,6 +285,13 @@ impl LanePush {
     ) -> bool {
         self.collecting = false;
         if self.queued || self.sent >= seq || self.suspended_until.is_some() {
+            self.gathers_until = None;
+            return false;
+        }
+        self.gathers_until.take_if(|until| *until <= now);
+        if let Some(until) = self.gathers_until {
+            self.collecting = true;
+            *next_flush = Some(next_flush.map_or(until, |at| at.min(until)));
             return false;
         }
         let may_send_at = self.last_sent.map_or(now, |at| at + config.coalesce);

@@ -196,6 +196,9 @@ impl Node {
         now: Instant,
     ) -> Option<Digest> {
         let peer_slot = self.slot(peer);
+        let gathered = Vec::from_iter(
+            self.set_ids().filter(|set| self.links.get(peer).is_some_and(|it| it.gathers(*set))),
+        );
         let super::LinkSync { told: Some(told), applied, .. } = self.links.get_mut(peer)? else {
             return None;
         };
@@ -207,6 +210,7 @@ impl Node {
             };
             let is_news = |&(set, seq): &(SetId, u64)| {
                 seq > told.lanes.get(set, *slot)
+                    && !(*slot == MemberSlot::OWN && gathered.contains(&set))
                     && (self.paths.is_awaited(set) || incarnation_id != peer && seq > applied.get(set, *slot))
             };
             if (is_wanted || has_turn) && heads.iter().any(is_news) && (is_wanted || !is_pushed()) {

@@ -372,10 +372,13 @@ impl Node {
                 };
                 self.counters.tombstones_early += registers.expire(lanes, expiry, now, sink);
             }
+            let tidied = lanes.head().seq;
             registers.adopt(lanes, &others, config.adoption_patience, config.tombstone_ttl, now);
             self.request_silent_peer_digest(&silent.into_inner());
-            if self.sets[index].head().seq > before {
-                self.push_own_change(set, now);
+            if self.sets[index].head().seq > tidied {
+                self.push_own_change(set, before, now);
+            } else if tidied > before {
+                self.lazily(|node| node.push_own_change(set, before, now));
             }
         }
     }

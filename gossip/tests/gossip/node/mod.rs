@@ -1,6 +1,7 @@
 //! Scripts of single situations.
 
 mod between;
+mod gathering;
 mod registers;
 mod script;
 mod transfers;
