@@ -321,7 +321,8 @@ impl MembershipDriver {
         let mut detector = self.shared.detector();
         let grace = detector.period() / 2 + 2 * detector.conditions().pause();
         let members_differ = trickles[0].handle_difference(theirs.members ^ self.hash, grace, now);
-        let application_differs = trickles[1].handle_difference(application, grace, now);
+        let application_differs =
+            trickles[1].handle_difference(application, grace + detector.conditions().gathering(), now);
         if members_differ {
             detector.compare_with(id, now);
         }

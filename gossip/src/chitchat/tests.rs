@@ -499,7 +499,7 @@ async fn an_idle_cluster_sends_only_probes() {
     let nodes = cluster(&network, 8).await;
     tokio::time::sleep(ESTABLISHED).await;
     let sent = network.record(Duration::from_secs(180)).await;
-    assert!((300..=400).contains(&(sent.len() / nodes.len())), "{} datagrams", sent.len());
+    assert!((300..=410).contains(&(sent.len() / nodes.len())), "{} datagrams", sent.len());
     let mut codec = DatagramCodec::new("blue", None, [9; 16], Arc::default());
     for datagram in sent {
         let message = codec.decode(address(0), &datagram, Instant::now().into_std());

@@ -8,7 +8,8 @@ use super::packet::{MemberId, ProbePacketBody};
 
 /// The probes within the patience. At 30 % loss, all of them fail once in ten million checks.
 const PROBES_PER_LIVENESS_CHECK: u32 = 24;
-/// Above this loss, a verdict waits for all of them, also in a check that a rumour has shortened.
+/// Above this loss, a verdict waits for all of them, also in a check that a rumour has shortened. On a thin network, and
+/// while no member answers, probes are rarer, and half of this loss is enough.
 const HEAVY_PROBE_LOSS_RATIO: f64 = 0.35;
 /// The probes of a member that is dead already, unless another node says that it lives.
 const PROBES_PER_DEAD_MEMBER_CHECK: u32 = 3;
@@ -22,6 +23,8 @@ const SILENT_MEMBERS_WHEN_CUT_OFF: u32 = 3;
 const ROLL_CALL_MEMBERS_MIN: usize = 8;
 /// The round trips between two probes of such a node. More probes would only fill the queue for the end of the outage.
 const CUT_OFF_PROBE_GAP_ROUND_TRIPS: u32 = 3;
+/// While no member answers, the probes of all checks follow each other after this part of the horizon.
+const UNANSWERED_PROBES_PER_HORIZON: u32 = 18;
 /// On a network with round trips up to this, probes are not paced.
 const FAST_NETWORK_ROUND_TRIP_MAX: Duration = Duration::from_millis(10);
 
@@ -147,9 +150,11 @@ impl FailureDetector {
     fn probe_due(&self, member: &ProbedMember, check: &LivenessCheck) -> Instant {
         let (round_trip, even) =
             (self.probe_answer_timeout(member), self.patience(member) / PROBES_PER_LIVENESS_CHECK);
-        // Without losses so far, the network may have become slow. Early repeats would then bury the answer that shows it.
+        // Without losses so far, a missing answer is more likely late than lost.
         let is_clean = member.health.is_live() && self.conditions().loss == 0.0;
-        let even = if is_clean && check.probes < 4 { even * 8 / 3 } else { even };
+        // On a thin network, the member's answers may wait in its queue. The probes of all others would keep that full.
+        let even =
+            if is_clean && check.probes < 4 || self.conditions().is_thin { even * 8 / 3 } else { even };
         match check.probes {
             0 => check.probed,
             1 => check.probed + even.max(round_trip * 3 / 2),
@@ -166,8 +171,12 @@ impl FailureDetector {
         let probes = check.probes.max(if member.health.is_live() { self.shared_probes } else { 0 });
         let (stage, twelfths, _) = check.stage.next().filter(|(.., needed)| probes >= *needed)?;
         // The first probes to a new member can be lost together: they wait for ARP, or leave before the network is measured.
-        let needs_all_probes =
-            member.health == MemberLiveness::Unknown || self.conditions().loss > HEAVY_PROBE_LOSS_RATIO;
+        let loss = self.conditions().loss;
+        let needs_all_probes = member.health == MemberLiveness::Unknown
+            || loss > HEAVY_PROBE_LOSS_RATIO
+            || stage == LivenessCheckStage::Overdue
+                && loss > HEAVY_PROBE_LOSS_RATIO / 2.0
+                && (self.conditions().is_thin || self.is_unanswered());
         if stage == LivenessCheckStage::Overdue && probes < PROBES_PER_LIVENESS_CHECK && needs_all_probes {
             return None;
         }
@@ -202,7 +211,9 @@ impl FailureDetector {
         let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
         due.sort_unstable();
         let round_trips = if self.is_cut_off(now) { CUT_OFF_PROBE_GAP_ROUND_TRIPS } else { 1 };
-        let gap = self.probe_gap() * round_trips;
+        let least =
+            if self.is_unanswered() { self.horizon / UNANSWERED_PROBES_PER_HORIZON } else { Duration::ZERO };
+        let gap = least.max(self.probe_gap() * round_trips);
         for (_, id) in due {
             if self.paced_until > now {
                 break;
@@ -211,6 +222,13 @@ impl FailureDetector {
                 self.paced_until.max(now.checked_sub(gap * PROBE_BURST_SIZE).unwrap_or(now)) + gap;
             self.probe(id, now);
         }
+    }
+
+    /// Returns whether live members are checked, and none has answered since. The network may then have become slow, and quick
+    /// repeats would bury the answer that shows it.
+    pub(super) fn is_unanswered(&self) -> bool {
+        let live = self.members.values().filter(|it| it.health.is_live());
+        live.filter_map(|it| it.check).map(|it| it.opened).min().is_some_and(|oldest| self.answered < oldest)
     }
 
     /// Returns the time between two probes of all checks.
@@ -293,6 +311,7 @@ impl FailureDetector {
     fn probe(&mut self, id: MemberId, now: Instant) -> Option<()> {
         let next_within =
             self.period() + self.horizon / 18 + 2 * self.probe_answer_timeout(self.members.get(&id)?);
+        let is_unanswered = self.is_unanswered();
         let member = self.members.get_mut(&id)?;
         let mut check = member.check?;
         (check.probes, check.probed) = (check.probes + 1, now);
@@ -325,7 +344,7 @@ impl FailureDetector {
         member.check = (!is_last).then_some(check);
         // Once the suspicion has spread, the other nodes try by themselves.
         let asks_others = check.probes > UNANSWERED_DATAGRAMS_MAX
-            && (check.stage == LivenessCheckStage::Probing || check.probes % 4 == 0);
+            && (check.stage == LivenessCheckStage::Probing && !is_unanswered || check.probes % 4 == 0);
         if way.is_some() {
             self.send(ProbeFirstHop::Way(id), id, None, body.clone(), now);
         }
@@ -344,6 +363,7 @@ impl FailureDetector {
     /// Sends a probe in a datagram, and counts it as missed until an answer comes.
     pub(super) fn probe_directly(&mut self, id: MemberId, body: ProbePacketBody, now: Instant) {
         let stamp = self.stamp(now);
+        self.probes_since_answer = self.probes_since_answer.saturating_add(1);
         let Some(member) = self.members.get_mut(&id) else { return };
         if member.misses == UNANSWERED_DATAGRAMS_MAX {
             member.answers_since = None;

@@ -40,6 +40,8 @@ const UNUSUAL_LATE_ROW_RANGE: (f32, f32) = (8.0, 44.0);
 const LAN_LEFT_AFTER: (u32, Duration) = (4, Duration::from_millis(500));
 /// Only an answer in time ends a doubt about the LAN sooner than this. Other answers say nothing in its favour.
 const LAN_DOUBT_LASTS: Duration = Duration::from_secs(2);
+/// The time for which nodes on a slow network gather the changes that nothing waits for.
+const SLOW_NETWORK_GATHERING: Duration = Duration::from_secs(3);
 /// The longest round trip that is taken into account.
 pub(super) const ROUND_TRIP_MAX: Duration = Duration::from_secs(4);
 
@@ -62,6 +64,8 @@ pub struct NetworkConditions {
     /// Whether the first answers were slow, and more are needed to tell a long way from a queue. A node that fills the network
     /// meanwhile will never see its true round trip.
     pub is_shortest_doubtful: bool,
+    /// Whether no member answers. The other values are then old, and the network may be too full for any answer.
+    pub is_mute: bool,
 }
 
 impl NetworkConditions {
@@ -75,11 +79,21 @@ impl NetworkConditions {
         self.queueing > self.shortest() / 2 + CONGESTION_QUEUE_DELAY
     }
 
+    /// Returns whether the network was full lately, or may be full without the answers to show it.
+    pub fn may_be_full(&self) -> bool {
+        self.is_thin || self.is_lan_doubtful || self.is_mute
+    }
+
     /// Returns the queue that every timeout has to allow for, because it can fill faster than it is measured. A LAN has none.
     pub fn unseen_queue(&self) -> Duration {
         let round_trip = if self.is_lan_doubtful { self.delay } else { self.shortest() };
         let (factor, most) = QUEUE_DELAY_SPIKE_ALLOWANCE;
         (factor * round_trip.saturating_sub(LAN_RTT_AND_IGNORED_DELAY.0)).min(most)
+    }
+
+    /// Returns for how long to [gather](crate::Node::gather_for) changes that nothing waits for. On a LAN, that is zero.
+    pub fn gathering(&self) -> Duration {
+        if self.is_thin || self.shortest() > LATE_FOR_LAN { SLOW_NETWORK_GATHERING } else { Duration::ZERO }
     }
 
     /// Returns the least time between two pieces of background work of one kind. All nodes see the queue of a shared channel,
@@ -294,7 +308,7 @@ impl NetworkConditionsMeter {
         }
     }
 
-    fn doubt_lan(&mut self, took: Duration, since: Instant) {
+    pub(super) fn doubt_lan(&mut self, took: Duration, since: Instant) {
         self.doubted = Some(since);
         let delay = self.conditions.delay.max(took.min(LAN_RTT_AND_IGNORED_DELAY.1));
         let queueing = delay.saturating_sub(self.conditions.shortest());
@@ -312,6 +326,16 @@ impl NetworkConditionsMeter {
             self.unanswered += (value - self.unanswered) / LOSS_ESTIMATE_WINDOW_PROBES;
         }
         self.conditions.loss = 1.0 - (1.0 - self.unanswered).sqrt();
+    }
+
+    /// Forgets the losses of a former network.
+    pub(super) fn forget_losses(&mut self) {
+        (self.unanswered, self.conditions.loss) = (0.0, 0.0);
+    }
+
+    /// Returns whether a recent answer was as quick as on a LAN, or there was none at all.
+    pub(super) fn may_be_on_lan(&self) -> bool {
+        self.all.least().is_none() || self.all.is_of_lan()
     }
 
     /// Returns the longest recent round trip to any member, if there was an answer.

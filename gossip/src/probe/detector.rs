@@ -24,6 +24,8 @@ const UNREACHABLE_PROBE_SLOWDOWN: (Duration, u64) = (Duration::from_secs(60), 3)
 const OUT_OF_DIRECT_REACH_THRESHOLDS: (u32, Duration) = (24, Duration::from_secs(60));
 /// On a fast network, the first rounds follow each other quickly. The first answers come from nodes that are busy with their start.
 const FAST_STARTUP_PROBE_ROUNDS: u64 = 8;
+/// The network is [mute](NetworkConditions::is_mute) after so many probes without any answer.
+const MUTE_NETWORK_PROBES: u32 = 6;
 /// More lost probes in a row are an outage, and say nothing about the loss.
 const LOST_PROBES_BEFORE_OUTAGE: u32 = 8;
 
@@ -43,6 +45,9 @@ pub struct FailureDetector {
     pub(super) paced_until: Instant,
     /// The last sign of life from any member.
     pub(super) heard: Instant,
+    /// When a packet has last shown the state of the network, and the probes since the last answer.
+    pub(super) answered: Instant,
+    pub(super) probes_since_answer: u32,
     /// The unanswered probes that count for all checks, while this node is cut off.
     pub(super) shared_probes: u32,
     /// The rumours to spread.
@@ -103,6 +108,8 @@ impl FailureDetector {
             meter: NetworkConditionsMeter::default(),
             paced_until: now,
             heard: now,
+            answered: now,
+            probes_since_answer: 0,
             shared_probes: 0,
             rumours: BTreeMap::new(),
             events: VecDeque::new(),
@@ -219,6 +226,9 @@ impl FailureDetector {
             return;
         }
         let is_fresh = self.handle_sign_of_life(from, sent, epoch, now);
+        if is_fresh && is_datagram && via.is_none() {
+            self.check_transit(from, &packet, now);
+        }
         match packet.body {
             ProbePacketBody::Probe { next_within, suspected } => {
                 if let Some(member) = self.members.get_mut(&from).filter(|member| member.health.is_live()) {
@@ -244,6 +254,25 @@ impl FailureDetector {
             ProbePacketBody::Living(living) => self.handle_live_member_list(from, &living, now),
         }
         self.give_verdicts(now);
+    }
+
+    /// Handles the delay of a datagram. While answers are missing, it shows whether the network is still a LAN.
+    fn check_transit(&mut self, id: MemberId, packet: &ProbePacket, now: Instant) -> Option<()> {
+        let (arrived, is_timed) = (self.stamp(now), now > self.resumed + DETECTOR_STALL_THRESHOLD);
+        let member = self.members.get_mut(&id)?;
+        if let ProbePacketBody::Answer { echo, .. } = packet.body
+            && Duration::from_millis(arrived.saturating_sub(echo)) < LATE_FOR_LAN
+        {
+            member.transit.handle_prompt_answer(packet.sent, arrived);
+        }
+        let late = member.transit.handle_datagram(packet.sent, arrived)?;
+        (member.round_trips.is_of_lan() && is_timed).then_some(())?;
+        if 2 * late < LATE_FOR_LAN {
+            self.answered = now;
+        } else if late >= LATE_FOR_LAN && self.probes_since_answer > 1 && self.is_unanswered() {
+            self.meter.doubt_lan(2 * late, now);
+        }
+        Some(())
     }
 
     /// Handles a packet as a sign of life. Returns whether it is newer than all others of its sender.
@@ -278,6 +307,7 @@ impl FailureDetector {
         let took = Duration::from_millis(stamp.checked_sub(echo)?).min(ROUND_TRIP_MAX);
         let is_timed = echo >= self.stamp(self.resumed);
         let ends_check = self.members.get(&id)?.check.is_some_and(|check| echo >= self.stamp(check.opened));
+        let was_on_lan = self.meter.may_be_on_lan();
         let (member, mut is_sample) = (self.members.get_mut(&id)?, false);
         if is_datagram == Some(true) {
             // An answer that is too late for the verdict still shows the queue. A replayed one does not.
@@ -301,7 +331,12 @@ impl FailureDetector {
                 self.meter.handle_link_answer(took, now);
             }
         }
-        (echo >= member.died).then_some(())?;
+        if is_sample || took < LATE_FOR_LAN {
+            (self.answered, self.probes_since_answer) = (now, 0);
+        } else if is_timed && is_datagram.is_some() {
+            self.end_muteness(took, now);
+        }
+        let member = self.members.get_mut(&id).filter(|member| echo >= member.died)?;
         if is_datagram == Some(true) {
             let lost = std::mem::take(&mut member.misses).saturating_sub(1);
             if echo == member.last_datagram && lost <= LOST_PROBES_BEFORE_OUTAGE && member.health.is_live() {
@@ -318,7 +353,20 @@ impl FailureDetector {
         if is_sample {
             self.check_lan(id, took, now);
         }
+        if !was_on_lan && self.meter.may_be_on_lan() {
+            self.handle_arrival_on_lan(now);
+        }
         Some(())
+    }
+
+    /// Finds the members that are on the LAN, too. Only their answers will show when it ends.
+    fn handle_arrival_on_lan(&mut self, now: Instant) {
+        self.meter.forget_losses();
+        self.members.values_mut().filter(|it| it.is_neighbour()).for_each(|it| it.misses = 0);
+        let others = self.members.iter().filter(|(_, it)| it.is_neighbour() && !it.round_trips.is_of_lan());
+        for id in Vec::from_iter(others.map(|(id, _)| *id)) {
+            self.probe_directly(id, ProbePacketBody::Probe { next_within: 0, suspected: None }, now);
+        }
     }
 
     /// Handles a member's round trip. If it is late for their LAN, the next member shows whether the whole network has changed.
@@ -345,6 +393,9 @@ impl FailureDetector {
     /// always ends a doubt about it.
     pub fn handle_round_trip(&mut self, took: Duration, now: Instant) {
         let is_timed = self.meter.measured.is_none() || now >= self.resumed + took;
+        if is_timed {
+            self.end_muteness(took, now);
+        }
         let ends_doubt = self.conditions().is_lan_doubtful && took < LATE_FOR_LAN;
         if ends_doubt || is_timed && self.meter.measured.is_none_or(|at| now >= at + took.max(self.horizon)) {
             self.meter.handle_link_answer(took.min(ROUND_TRIP_MAX), now);
@@ -355,6 +406,14 @@ impl FailureDetector {
         if is_timed && took >= LATE_FOR_LAN && self.members.values().any(is_probed) {
             self.meter.handle_late_link_answer(took, now);
         }
+    }
+
+    /// Handles an answer on a link. If it is the first for long and late, the network has probably dropped the datagrams.
+    fn end_muteness(&mut self, took: Duration, now: Instant) {
+        if self.conditions().is_mute && took >= LATE_FOR_LAN && self.meter.may_be_on_lan() {
+            self.meter.doubt_lan(took, now);
+        }
+        self.probes_since_answer = 0;
     }
 
     /// Does the work that is due.
@@ -469,7 +528,9 @@ impl FailureDetector {
 
     /// Returns the measured state of the network.
     pub fn conditions(&self) -> NetworkConditions {
-        self.meter.conditions
+        // A node that has never had an answer may be behind a firewall that drops datagrams.
+        let is_mute = self.probes_since_answer >= MUTE_NETWORK_PROBES && self.answered > self.started;
+        NetworkConditions { is_mute, ..self.meter.conditions }
     }
 
     /// Returns when the last probe was sent whose answer was in time for a LAN.

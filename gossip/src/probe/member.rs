@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use super::check::LivenessCheck;
 use super::conditions::ProbeRoundTrips;
+use super::transit::TransitBaseline;
 
 /// After this many unanswered datagrams in a row, a member does not count as reached by datagrams.
 pub(super) const UNANSWERED_DATAGRAMS_MAX: u32 = 3;
@@ -73,6 +74,7 @@ pub(super) struct ProbedMember {
     /// The time stamp of the member's last death. Only the answer to a later probe revives the member.
     pub died: u64,
     pub round_trips: ProbeRoundTrips,
+    pub transit: TransitBaseline,
     /// When this node last spread a suspicion of the present epoch.
     pub accused: Option<Instant>,
     /// Whether a later start of its node is known.

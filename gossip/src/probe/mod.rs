@@ -29,6 +29,7 @@ mod packet;
 mod rumours;
 #[cfg(test)]
 mod tests;
+mod transit;
 mod trickle;
 
 pub use conditions::{NetworkConditions, NetworkConditionsMeter};

@@ -265,6 +265,49 @@ fn a_doubt_from_an_outage_ends_with_the_first_sign_of_the_lan() {
 }
 
 #[test]
+fn a_node_that_gets_no_answer_probes_slowly_even_on_a_lossy_lan() {
+    for seed in SEEDS {
+        let mut network = Network::settled(8, seed);
+        network.loss_percent = 10;
+        network.run(60_000);
+        network.cut_where(|one, _| one == 0);
+        let (ids, now) = (network.ids.clone(), network.now);
+        ids.iter().for_each(|id| network.nodes[0].handle_check_request(*id, now));
+        network.carry_out(0, None);
+        network.sent.clear();
+        network.run(1000);
+        let is_probe = |packet: &ProbePacket| matches!(packet.body, ProbePacketBody::Probe { .. });
+        let probes = network.sent.iter().filter(|(from, _, packet)| *from == 0 && is_probe(packet)).count();
+        assert!((8..=20).contains(&probes), "{probes} probes in a second");
+    }
+}
+
+#[test]
+fn a_node_that_gets_no_answer_doubts_its_lan_when_the_packets_of_others_are_late() {
+    for (delay, is_doubted) in [(0, false), (30, true)] {
+        let mut network = Network::settled(4, 1);
+        network.delay += Duration::from_millis(delay);
+        network.cut.extend((1..4).map(|other| (0, other)));
+        network.run(1800);
+        assert_eq!(network.nodes[0].conditions().is_lan_doubtful, is_doubted, "{delay} ms");
+    }
+}
+
+#[test]
+fn a_node_that_comes_to_a_lan_forgets_the_losses_and_finds_all_members_there() {
+    let mut network = Network::new(8, 1);
+    let lan = std::mem::replace(&mut network.delay, Duration::from_millis(20));
+    network.loss_percent = 10;
+    network.run(60_000);
+    (network.delay, network.loss_percent) = (lan, 0);
+    network.run(3000);
+    for node in &network.nodes {
+        assert_eq!(node.conditions().loss, 0.0);
+        assert!(node.members.values().all(|it| it.round_trips.is_of_lan() || !it.is_neighbour()));
+    }
+}
+
+#[test]
 fn one_busy_member_does_not_end_a_lan() {
     for seed in SEEDS {
         let mut network = Network::settled(4, seed);
