@@ -6,8 +6,10 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::Message;
 
 use super::link::RemoteEnd;
+use crate::cluster::Cluster;
+use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Link;
-use crate::cluster::network::hop::{HopFrameRole, HopFrameSource, LinkWriteBatch};
+use crate::cluster::network::hop::{HopDrops, HopFrameRole, HopFrameSource, LinkWriteBatch};
 use crate::cluster::network::link::{LossProbeBudget, TailLossProbes};
 use crate::cluster::sets::{LINK_STATE_SET, ReplicatedSets};
 use crate::cluster::wire::forward::append_small_frame;
@@ -23,6 +25,7 @@ const PROBE_BYTES_MAX: usize = 64;
 
 /// The source of the frames on one link.
 pub struct OutgoingFrameSource {
+    context: Arc<ClusterContext>,
     sets: Arc<ReplicatedSets>,
     pub link: Arc<Link>,
     pub end: RemoteEnd,
@@ -34,9 +37,10 @@ pub struct OutgoingFrameSource {
 }
 
 impl OutgoingFrameSource {
-    pub fn new(sets: Arc<ReplicatedSets>, link: Arc<Link>, end: RemoteEnd) -> OutgoingFrameSource {
+    pub fn new(cluster: &Cluster, link: Arc<Link>, end: RemoteEnd) -> OutgoingFrameSource {
+        let (context, sets) = (cluster.context.clone(), cluster.sets.clone());
         let probes = TailLossProbes::new(link.started);
-        OutgoingFrameSource { sets, link, end, probes, is_probe_due: false, is_superseded: false }
+        OutgoingFrameSource { context, sets, link, end, probes, is_probe_due: false, is_superseded: false }
     }
 
     /// Decides, at the time of [`TailLossProbes::due`], whether the next write gets a ping that reveals a lost packet.
@@ -64,9 +68,9 @@ impl OutgoingFrameSource {
         passing_bytes: usize,
         now: Instant,
     ) -> LinkWriteBatch<'a> {
-        let mut dropped = 0;
+        let mut dropped = HopDrops::default();
         let passing = self.link.passing.lock().take(passing_bytes, &mut dropped, now);
-        self.count_dropped(dropped);
+        self.count_outdated(dropped);
         self.take_own_frames(own, now);
         let carried = self.link.carried.take(self.link.id, now);
         if !own.is_empty() || !carried.is_empty() || !passing.is_empty() || self.has_ping() {
@@ -87,8 +91,17 @@ impl OutgoingFrameSource {
         }
     }
 
+    /// Counts the messages that have waited for too long. Expired ones count for the node at the other end of the link.
+    pub fn count_outdated(&self, HopDrops { stale, expired }: HopDrops) {
+        self.count_dropped(stale);
+        if expired > 0 {
+            let end = self.context.peers.find(&self.link.incarnation_id.name);
+            end.inspect(|peer| peer.counters.dropped_expired.inc_by(expired));
+        }
+    }
+
     /// Adds to the counter of routed frames that this link has dropped.
-    pub fn count_dropped(&self, frames: u64) {
+    fn count_dropped(&self, frames: u64) {
         match &self.end {
             _ if frames == 0 => {}
             RemoteEnd::Peer(peer) => peer.counters.passed_link_full.inc_by(frames),

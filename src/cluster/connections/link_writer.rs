@@ -77,7 +77,7 @@ impl LinkWriter {
             ask_again: None,
             wan_pacer: WanWritePacer::new(link.started),
             context: cluster.context.clone(),
-            source: OutgoingFrameSource::new(cluster.sets.clone(), link, end),
+            source: OutgoingFrameSource::new(cluster, link, end),
             carrier,
             compression: is_compressed.then_some(compression),
             own_bytes: 0,
@@ -198,7 +198,7 @@ impl LinkWriter {
         link.has_long_frame.store(streams.has_long_frame_pending(), Ordering::Relaxed);
         link.has_unsent.store(streams.waiting_classes().contains(&true), Ordering::Relaxed);
         self.streams = Some(streams);
-        self.source.count_dropped(write.dropped);
+        self.source.count_outdated(write.dropped);
         Ok(write.content)
     }
 
@@ -285,7 +285,7 @@ impl LinkWriter {
             forwards: usize::MAX,
             background: 0,
         })?;
-        self.source.count_dropped(write.dropped);
+        self.source.count_outdated(write.dropped);
         append_chunks(out, &write.bytes)?;
         frame::append(out, kind::CHUNKS, false, |_| ())?;
         write.content.add(TrafficPurpose::Membership, frame::HEAD_LEN);

@@ -4,13 +4,13 @@
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::frame::{self, FrameError};
+use super::frame::{self, FrameError, LinkFrame};
 use super::kind;
 use crate::codec::packet::QoS;
 use crate::message::{ApplicationMessage, ForwardedProperties, remaining_expiry_secs};
@@ -195,6 +195,39 @@ pub fn append_forward_frame(
     })
 }
 
+/// The frame that replaces a forward which has waited.
+#[derive(Debug, PartialEq, Eq)]
+pub struct AgedForward {
+    /// Whether the message has expired, and is left out.
+    pub is_expired: bool,
+    /// The frame to send. It is empty for an expired message with QoS 0.
+    pub frame: Vec<u8>,
+}
+
+/// Takes the whole seconds that a frame has `waited` off its Message Expiry Interval [MQTT-3.3.2-6]. Returns `None` if the frame
+/// stays as it is.
+pub fn age_forward(frame: &[u8], waited: Duration) -> Option<AgedForward> {
+    let waited = u32::try_from(waited.as_secs()).ok().filter(|secs| *secs > 0)?;
+    let (forward, _) = LinkFrame::parse(frame).ok()?.filter(|(it, _)| it.kind == kind::FORWARD)?;
+    let (head, payload) = postcard::take_from_bytes::<ForwardHead<'_>>(forward.body).ok()?;
+    let (left, mut frame) = (head.expiry_secs?.saturating_sub(waited), Vec::new());
+    // The origin keeps a group's message until the destination reports on it.
+    let is_expired = left == 0 && head.shares.iter().all(|it| it.copy == 0);
+    if !is_expired {
+        frame::append(&mut frame, kind::FORWARD, false, |out| {
+            append_postcard(out, &ForwardHead { expiry_secs: Some(left), ..head });
+            out.extend_from_slice(payload);
+        })
+        .ok()?;
+        if forward.late {
+            frame::mark_forward_delayed(&mut frame);
+        }
+    } else if let Some(after) = head.sequence.checked_sub(1) {
+        append_small_frame(&mut frame, kind::FORWARD_SKIP, &ForwardSkip { to: head.sequence, after });
+    }
+    Some(AgedForward { is_expired, frame })
+}
+
 /// Appends a small frame.
 pub fn append_small_frame(out: &mut Vec<u8>, kind: u8, body: &impl Serialize) {
     // A small frame cannot exceed the size limit.
@@ -244,7 +277,7 @@ pub fn read<R>(
         qos,
         retain: head.retain,
         properties: &properties,
-        expires_at: head.expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
+        expires_at: head.expiry_secs.map(|secs| now + Duration::from_secs(secs.into())),
     };
     let addressees =
         ForwardRecipients { plain: !head.only_shares, shares: &head.shares, sequence: head.sequence };
@@ -262,7 +295,6 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::cluster::wire::frame::LinkFrame;
     use crate::codec::packet::PropertySet;
 
     /// Version 1 of the protocol writes these bytes. The payload follows the head without a gap, so the head never gets
@@ -321,7 +353,7 @@ mod tests {
                 qos,
                 retain,
                 properties: &set,
-                expires_at: expiry_secs.map(|secs| now + std::time::Duration::from_secs(secs.into())),
+                expires_at: expiry_secs.map(|secs| now + Duration::from_secs(secs.into())),
             };
             let publication = PublishNumberAndStamp { number, retained };
             let sequence = if qos == QoS::AtMostOnce { 0 } else { sequence };

@@ -7,7 +7,7 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `queue` | lets acknowledgements overtake, and gives origins equal shares |
+//! | `queue` | lets acknowledgements overtake, gives origins equal shares, and drops expired messages |
 //! | `records` | carries a message once for all nodes that get it |
 //! | `streams`, `chunks` | let urgent records overtake a long message on a slow hop, and compress all |
 //! | `background` | lets all other frames overtake a long transfer of retained messages |
@@ -31,7 +31,7 @@ pub use background::BACKGROUND_STREAM_PROTOCOL;
 pub use chunks::CompressionWindow;
 pub use flight::LongFrameCongestionWindow;
 pub use packer::{LinkWriteBatch, RelayedFrameDedupEncoder};
-pub use queue::HopQueue;
+pub use queue::{HopDrops, HopQueue};
 pub use records::{HopDecoderOutput, HopRecordDecoder, WanControl};
 pub use streams::{
     HopFrameRole, HopFrameSource, HopWrite, HopWriteLimits, HopWriteSize, NON_URGENT_WRITE_BYTES_MAX,

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::records::WanControl;
+use crate::cluster::wire::forward::age_forward;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::gossip::is_retained_delta;
 use crate::cluster::wire::relay::RoutedHead;
@@ -34,6 +35,15 @@ pub struct QueuedFrame {
     pub frame: Bytes,
     arrival: u64,
     since: Instant,
+}
+
+/// The numbers of messages that have waited for too long in the queue of a hop.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct HopDrops {
+    /// Messages with QoS 0 that were older than the queue allows.
+    pub stale: u64,
+    /// Messages whose Message Expiry Interval was over.
+    pub expired: u64,
 }
 
 /// The frames that wait for a hop.
@@ -65,6 +75,20 @@ struct OriginQueue {
     frames: VecDeque<QueuedFrame>,
     /// The bytes that this origin's queue may still send in the current round of fair queueing.
     credit: isize,
+}
+
+impl QueuedFrame {
+    /// Returns the frame as it is after its wait. It is empty if nothing is to be sent.
+    fn frame_to_send(&self, class: FrameSchedulingClass, dropped: &mut HopDrops, now: Instant) -> Bytes {
+        let waited = now.saturating_duration_since(self.since);
+        if class == FrameSchedulingClass::AtMostOnce && waited > HOP_QUEUE_QOS0_AGE_MAX {
+            dropped.stale += 1;
+            return Bytes::new();
+        }
+        let Some(aged) = age_forward(&self.frame, waited) else { return self.frame.clone() };
+        dropped.expired += u64::from(aged.is_expired);
+        aged.frame.into()
+    }
 }
 
 impl FrameSchedulingClass {
@@ -133,8 +157,8 @@ impl HopQueue {
     }
 
     /// Takes the urgent frames, and about `bytes` each of the forwarded publishes and of the other frames. Messages
-    /// with QoS 0 that have waited too long are counted in `dropped`.
-    pub fn take(&mut self, bytes: usize, dropped: &mut u64, now: Instant) -> Vec<QueuedFrame> {
+    /// that have waited too long are counted in `dropped`.
+    pub fn take(&mut self, bytes: usize, dropped: &mut HopDrops, now: Instant) -> Vec<QueuedFrame> {
         if self.bytes == 0 {
             return Vec::new();
         }
@@ -171,9 +195,9 @@ impl HopQueue {
         self.others.pop_front().inspect(|queued| self.count_taken(queued))
     }
 
-    /// Takes the next forwarded publish, fairly among origins. QoS 0 messages that have waited too long are dropped,
+    /// Takes the next forwarded publish, fairly among origins. Messages that have waited too long are dropped,
     /// and counted in `dropped`.
-    pub fn pop(&mut self, dropped: &mut u64, now: Instant) -> Option<QueuedFrame> {
+    pub fn pop(&mut self, dropped: &mut HopDrops, now: Instant) -> Option<QueuedFrame> {
         loop {
             let most = self.flows.values().map(|flow| flow.credit).max()?;
             if most <= 0 {
@@ -184,19 +208,17 @@ impl HopQueue {
             let (&key, flow) = entitled.min_by_key(|(_, flow)| flow.frames.front().map(|it| it.arrival))?;
             debug_assert!(!flow.frames.is_empty(), "an empty flow must have been removed");
             let queued = flow.frames.pop_front()?;
-            let is_stale =
-                key.1 == FrameSchedulingClass::AtMostOnce && now > queued.since + HOP_QUEUE_QOS0_AGE_MAX;
-            flow.credit -= if is_stale { 0 } else { queued.frame.len() as isize };
+            let frame = queued.frame_to_send(key.1, dropped, now);
+            flow.credit -= frame.len() as isize;
             if flow.frames.is_empty() {
                 self.flows.remove(&key);
             }
             self.count_taken(&queued);
             self.at_most_once_bytes -=
                 if key.1 == FrameSchedulingClass::AtMostOnce { queued.frame.len() } else { 0 };
-            if !is_stale {
-                return Some(queued);
+            if !frame.is_empty() {
+                return Some(QueuedFrame { frame, ..queued });
             }
-            *dropped += 1;
         }
     }
 

@@ -9,7 +9,7 @@ use rumormq_gossip::Message;
 
 use super::background::BackgroundStream;
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
-use super::queue::{HopQueue, QueuedFrame};
+use super::queue::{HopDrops, HopQueue, QueuedFrame};
 use super::records::{HopDecoderOutput, HopRecordDecoder, HopRecordEncoder, WanControl};
 use crate::cluster::network::link::MalformedWanFrame;
 use crate::cluster::network::window::{FULL_WRITE_BYTES_MIN, SendClass, SendGrant};
@@ -104,8 +104,8 @@ pub struct HopWrite {
     pub takes_room: bool,
     /// The uncompressed bytes of the frames and control messages that were encoded for this write.
     pub plain: usize,
-    /// The number of QoS 0 messages that were dropped because they had waited too long.
-    pub dropped: u64,
+    /// The messages that were dropped because they had waited too long.
+    pub dropped: HopDrops,
 }
 
 /// Decodes the bytes of a `SlowHopWriter` into frames and control messages.

@@ -7,12 +7,19 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::records::HopRecordEncoder;
 use super::{
-    HopDecoderOutput, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize, SlowHopReader, SlowHopWriter,
+    HopDecoderOutput, HopDrops, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize, SlowHopReader,
+    SlowHopWriter,
 };
 use crate::cluster::network::link::MalformedWanFrame;
+use crate::cluster::wire::forward::{
+    self, ForwardPosition, ForwardSkip, PublishNumberAndStamp, append_forward_frame,
+};
 use crate::cluster::wire::gossip::{DELTA, RETAINED_SETS};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
+use crate::codec::packet::{PropertySet, QoS};
+use crate::message::ApplicationMessage;
+use crate::topic::Topic;
 
 use proptest::prelude::*;
 
@@ -69,7 +76,7 @@ fn a_message_for_a_further_node_takes_a_few_bytes() {
 
 #[test]
 fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
-    let (mut queue, now, mut dropped) = (HopQueue::default(), Instant::now(), 0);
+    let (mut queue, now, mut dropped) = (HopQueue::default(), Instant::now(), HopDrops::default());
     queue.push(&way(1, 9), &frame_of(kind::FORWARD, 1, 1, &[0; 1000]).repeat(100), now);
     queue.push(&way(2, 9), &frame_of(kind::FORWARD, 1, 1, &[0; 1000]).repeat(100), now);
     queue.push(
@@ -81,7 +88,38 @@ fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
     let first: Vec<_> =
         (0..40).filter_map(|_| queue.pop(&mut dropped, now + Duration::from_secs(11))).collect();
     let of_second = first.iter().filter(|queued| queued.head == way(2, 9)).count();
-    assert!((15..=25).contains(&of_second) && dropped == 1, "{of_second} {dropped}");
+    assert!((15..=25).contains(&of_second) && dropped.stale == 1, "{of_second} {dropped:?}");
+}
+
+#[test]
+fn the_wait_for_a_hop_counts_against_message_expiry() {
+    let (mut queue, now, mut dropped) = (HopQueue::default(), Instant::now(), HopDrops::default());
+    for (sequence, expiry_secs) in [(0, Some(2)), (1, Some(2)), (2, Some(60)), (3, None)] {
+        let message = ApplicationMessage {
+            topic: Topic::new("valve").unwrap(),
+            payload: b"open",
+            backing: None,
+            qos: if sequence == 0 { QoS::AtMostOnce } else { QoS::AtLeastOnce },
+            retain: false,
+            properties: &PropertySet::EMPTY,
+            expires_at: expiry_secs.map(|secs| now + Duration::from_secs(secs)),
+        };
+        let (publication, mut frame) = (PublishNumberAndStamp { number: 7, retained: None }, Vec::new());
+        append_forward_frame(&mut frame, ForwardPosition { sequence, publication }, &message, None, now)
+            .unwrap();
+        queue.push(&way(1, 9), &frame, now);
+    }
+    let later = now + Duration::from_millis(2500);
+    let sent = std::iter::from_fn(|| queue.pop(&mut dropped, later)).map(|queued| {
+        let (frame, _) = frame::LinkFrame::parse(&queued.frame).unwrap().unwrap();
+        if frame.kind == kind::FORWARD_SKIP {
+            return format!("{:?}", postcard::from_bytes::<ForwardSkip>(frame.body).unwrap());
+        }
+        let left = |message: &ApplicationMessage<'_>| message.expires_at.map(|at| at - later);
+        forward::read(frame.body, later, |place, it, _| format!("{} {:?}", place.sequence, left(it))).unwrap()
+    });
+    assert_eq!(Vec::from_iter(sent), ["ForwardSkip { to: 1, after: 0 }", "2 Some(58s)", "3 None"]);
+    assert_eq!((dropped.expired, queue.routed_bytes()), (2, 0));
 }
 
 #[test]
@@ -118,7 +156,10 @@ fn a_retained_message_does_not_overtake_earlier_publishes() {
     let (mut queue, now) = (HopQueue::default(), Instant::now());
     let frames = [frame_of(kind::FORWARD, 0, 1, &[]), retained_delta(5)];
     queue.push(&way(1, 1), &frames.concat(), now);
-    assert_eq!(Vec::from_iter(queue.take(1000, &mut 0, now).iter().map(|it| it.frame.to_vec())), frames);
+    assert_eq!(
+        Vec::from_iter(queue.take(1000, &mut HopDrops::default(), now).iter().map(|it| it.frame.to_vec())),
+        frames
+    );
 }
 
 #[test]
