@@ -235,7 +235,7 @@ impl Cluster {
         self.transport.handle_round_trip(round_trip);
         let network = self.transport.conditions();
         // A probe shows whether the network has become slow, or the link has only lost a packet.
-        if round_trip > FAST && link.round_trip() <= FAST && !is_slow(network) {
+        if round_trip >= FAST && link.round_trip() <= FAST && !is_slow(network) {
             self.transport.doubt(&link.incarnation_id);
         }
         self.sets.with_replication(now, |replication| {
