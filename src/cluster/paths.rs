@@ -19,7 +19,7 @@ use super::network::link_state::{
 use super::network::window::SendClass;
 use super::sets::{LINK_STATE_SET, ReplicatedSets, SetReplication};
 use super::transport::ClusterTransport;
-use super::wakeups::BUSY_JOB_TICK_EVERY;
+use super::wakeups::{BUSY_JOB_TICK_EVERY, next_waiting_tick};
 use super::wire::origin_id_of;
 use super::wire::relay::RoutedHead;
 use crate::thin::CollectBTree;
@@ -75,7 +75,8 @@ impl PeerPaths {
             links.insert(link.origin, link);
         }
         // A change that waits for room may be obsolete when it leaves. On a network that has just become slow, it fills the queue.
-        let is_held = network.is_lan_doubtful || self.context.window.is_waiting(SendClass::Control);
+        let is_held =
+            network.is_lan_doubtful || network.is_mute || self.context.window.is_waiting(SendClass::Control);
         let (me, is_changed, next) = self.sets.with_replication(now, |it| {
             it.handle_network(network, &self.context.window);
             for link in links.values() {
@@ -91,7 +92,7 @@ impl PeerPaths {
                 state.publish_own_links(&mut it.node, network, is_held, now),
             )
         });
-        let kind = (is_slow(network), network.is_thin);
+        let kind = (is_slow(network) || network.may_be_full(), network.is_thin);
         let is_new_kind = std::mem::replace(&mut state.kind, kind) != kind;
         if is_new_kind {
             // An idle link would learn of it only with its next ping.
@@ -333,7 +334,8 @@ impl PathsState {
             return Some(due);
         }
         if is_held {
-            return Some(now + network.delay.max(BUSY_JOB_TICK_EVERY));
+            let next = now + network.delay.max(BUSY_JOB_TICK_EVERY);
+            return Some(if network.is_mute { next_waiting_tick(now) } else { next });
         }
         self.published_at = Some(now);
         let former = std::mem::replace(&mut self.published, self.own.clone());

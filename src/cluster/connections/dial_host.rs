@@ -109,11 +109,12 @@ pub async fn dial_node(
         && dial.delay() <= FAST
         && cluster.transport.dialer().failures(name) == 0;
     let count = addresses.len().max(if is_urgent { PARALLEL_QUIC_SWITCH_DIALS_MAX } else { 0 });
-    let (mut attempts, mut untried) =
-        (FuturesUnordered::new(), addresses.iter().copied().cycle().take(count).peekable());
+    let is_worthwhile = |at: usize| at < addresses.len() || !cluster.transport.conditions().may_be_full();
+    let untried = addresses.iter().copied().cycle().take(count).enumerate();
+    let (mut attempts, mut untried) = (FuturesUnordered::new(), untried.peekable());
     let mut outcome = DialOutcome::Failed("no address is known".to_owned());
     loop {
-        if let Some(address) = untried.next().filter(|_| is_open()) {
+        if let Some((_, address)) = untried.next().filter(|(at, _)| is_open() && is_worthwhile(*at)) {
             let (is_open, accepts) = (&is_open, &accepts);
             attempts.push(async move {
                 match cluster.transport.connect(address, dial).await {

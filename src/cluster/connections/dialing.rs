@@ -45,6 +45,11 @@ impl DialTimers {
         let network = transport.conditions();
         let members = transport.members_to_dial(&sets.node(), now);
         transport.dialer().forget(|name| members.contains_key(name));
+        let has_links = context.has_links();
+        self.turns.unanswered = transport.dialer().unanswered(|target| match target {
+            NodeDialTarget::Member(name) => members.get(name).map(|it| it.status),
+            NodeDialTarget::Seed(_) => (!has_links).then_some(SEED_DIAL_STATUS),
+        });
         let mut members = Vec::from_iter(members);
         // On a slow network the first attempt holds the others back, so the links that carry data come first.
         let has_data = |name| context.peers.find(name).is_some_and(|peer| !peer.stream().is_empty());

@@ -92,7 +92,7 @@ impl Cluster {
             dialled_by: dialled_by.clone(),
             wake: Arc::default(),
             window: self.context.window.clone(),
-            transport_round_trip: carrier.round_trip(),
+            quic: carrier.quic_timers(),
             wire,
             closed: Notify::new(),
             started: now,

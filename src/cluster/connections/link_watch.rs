@@ -29,6 +29,11 @@ const NAT_PING_INTERVAL_MAX: Duration = Duration::from_secs(20);
 /// retransmitting, and a detour would burden the network twice.
 const SLOW_LINK_EXTRA_SILENCE_TIMEOUT: (u32, Duration) = (200, Duration::from_secs(10));
 
+/// The least time before a repeat on a QUIC link that has lost nothing, or has left its LAN. TCP waits as long.
+const QUIC_REPEAT_PAUSE_MIN: Duration = Duration::from_millis(200);
+/// That time on a LAN that loses packets. A busy link hardly waits for it, because each new packet reveals a loss.
+const LOSSY_LAN_QUIC_REPEAT_PAUSE: Duration = Duration::from_millis(40);
+
 /// The attempts to replace one link by a link over the other transport.
 #[derive(Default)]
 pub struct TransportSwitchAttempts {
@@ -74,6 +79,13 @@ pub async fn watch(
             Some(interval) => interval,
             None => idle_ping_interval(cluster, link, network, is_peer_behind_nat),
         };
+        if let Some(quic) = &link.quic {
+            quic.space_repeats(pause_before_quic_repeat(
+                quic.round_trip(),
+                network,
+                peer.gauge.lock().loss(),
+            ));
+        }
         let answers_probes = cluster.transport.answers_since(&link.incarnation_id).is_some();
         let is_only_slow = network.is_thin && link.transport == LinkTransport::Tcp
             || network.is_lan_doubtful
@@ -99,7 +111,7 @@ pub async fn watch(
             if is_awaited {
                 pings.expect_answer(now);
             }
-            if std::mem::replace(&mut pings.network, network).is_lan_doubtful != network.is_lan_doubtful {
+            if std::mem::replace(&mut pings.network, network).may_be_full() != network.may_be_full() {
                 link.wake.notify_one();
             }
             pings.handle_timeout(interval, slack, now)
@@ -133,6 +145,16 @@ pub async fn watch(
         }
         let due = link.pings.lock().poll_timeout();
         let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;
+    }
+}
+
+/// Returns the least time before a further repeat of a QUIC connection that has measured `round_trip`.
+fn pause_before_quic_repeat(round_trip: Duration, network: NetworkConditions, loss: f64) -> Duration {
+    let is_lan = !is_slow(network) && !network.may_be_full();
+    match () {
+        () if round_trip > FAST && 2 * round_trip > network.delay => Duration::ZERO,
+        () if is_lan && loss.max(network.loss) > 0.0 => LOSSY_LAN_QUIC_REPEAT_PAUSE,
+        () => (2 * network.delay).max(QUIC_REPEAT_PAUSE_MIN),
     }
 }
 

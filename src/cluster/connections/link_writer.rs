@@ -24,7 +24,7 @@ use crate::cluster::network::hop::{
 };
 use crate::cluster::network::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
 use crate::cluster::network::link_state::is_slow;
-use crate::cluster::network::window::{SendClass, SendDemand, SendGrant, SentPiece};
+use crate::cluster::network::window::{FULL_WRITE_BYTES_MIN, SendClass, SendDemand, SendGrant, SentPiece};
 use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
@@ -58,8 +58,8 @@ pub struct LinkWriter {
     wan_pacer: WanWritePacer,
     /// Whether the link has carried a long frame so fast that nothing needs to overtake one.
     is_proven: bool,
-    /// When the link last seemed to have left its LAN, until TCP has adapted.
-    lan_doubted: Option<Instant>,
+    /// When the link last had a reason to let TCP back off, until some round trips have passed.
+    backs_off: Option<Instant>,
 }
 
 impl LinkWriter {
@@ -84,7 +84,7 @@ impl LinkWriter {
             streams: None,
             part_size: HopWriteSize::FIRST,
             is_proven: false,
-            lan_doubted: None,
+            backs_off: None,
         }
     }
 
@@ -128,7 +128,6 @@ impl LinkWriter {
     /// waits.
     fn poll_write(&mut self, out: &mut Vec<u8>, now: Instant) -> Result<Option<BytesByPurpose>, LinkError> {
         let network = self.source.link.pings.lock().network;
-        self.adapt_retransmissions(network, now);
         let is_slow = matches!(self.source.end, RemoteEnd::Site(_)) || is_slow(network);
         self.is_proven &= !is_slow;
         out.clear();
@@ -144,18 +143,27 @@ impl LinkWriter {
             }
             _ => self.pack_streams(out, is_slow, now)?,
         };
+        self.adapt_retransmissions(network, out.len(), now);
         match self.source.is_superseded {
             true => Err(LinkError::Superseded),
             false => Ok((!out.is_empty()).then_some(content)),
         }
     }
 
-    /// Lets TCP back off while its timeout is that of a LAN which the node has left. It would repeat each packet six times.
-    fn adapt_retransmissions(&mut self, network: NetworkConditions, now: Instant) {
-        let is_recent = |at: &Instant| now < *at + TCP_ADAPTS_WITHIN_ROUND_TRIPS * network.delay;
-        let doubted = network.is_lan_doubtful.then_some(now).or(self.lan_doubted.filter(is_recent));
-        if std::mem::replace(&mut self.lan_doubted, doubted).is_some() != doubted.is_some() {
-            self.carrier.back_off_at_once(doubted.is_some());
+    /// Lets TCP back off if its timeout may be shorter than the queue, because it would repeat each packet six times. That is so
+    /// when the node has left a LAN, and after a full packet on a slow network within the site: other nodes may have sent one, too.
+    fn adapt_retransmissions(&mut self, network: NetworkConditions, written: usize, now: Instant) {
+        let is_in_site = matches!(self.source.end, RemoteEnd::Peer(_));
+        let may_queue = network.is_lan_doubtful
+            || network.is_mute
+            || is_in_site && is_slow(network) && written >= FULL_WRITE_BYTES_MIN;
+        let is_owed =
+            |at: &Instant| self.source.link.pings.lock().unanswered_since.is_some_and(|since| since <= *at);
+        let is_recent =
+            |at: &Instant| now < *at + TCP_ADAPTS_WITHIN_ROUND_TRIPS * network.delay || is_owed(at);
+        let backs_off = may_queue.then_some(now).or(self.backs_off.filter(is_recent));
+        if std::mem::replace(&mut self.backs_off, backs_off).is_some() != backs_off.is_some() {
+            self.carrier.back_off_at_once(backs_off.is_some());
         }
     }
 

@@ -44,7 +44,7 @@ pub struct Dial {
     pub plan: DialPlan,
     /// The round trip of the path, if it is known.
     pub round_trip: Option<Duration>,
-    /// Whether the path may be paid for by the byte. Then no parallel connections are opened to make up for a lost SYN.
+    /// Whether the path may be paid for by the byte, or be full. Then no parallel connections are opened to make up for a lost SYN.
     pub is_metered: bool,
 }
 
@@ -105,7 +105,9 @@ impl ClusterTransport {
         address: SocketAddr,
         dial: Dial,
     ) -> io::Result<UnauthenticatedConnection> {
-        let delay = self.conditions().delay.max(dial.round_trip.unwrap_or_default());
+        let network = self.conditions();
+        let delay = network.delay.max(dial.round_trip.unwrap_or_default());
+        let dial = Dial { is_metered: dial.is_metered || network.may_be_full(), ..dial };
         match (transport, self.quic.get()) {
             (LinkTransport::Tcp, _) => {
                 Ok(connect_tcp(address, delay, dial, &self.context.counters.wire_bytes).await?.into())

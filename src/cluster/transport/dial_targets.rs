@@ -177,7 +177,7 @@ impl ClusterTransport {
         } else {
             Duration::ZERO
         };
-        let may_be_thin = network.is_thin || network.is_lan_doubtful;
+        let may_be_thin = network.is_thin || self.conditions().may_be_full();
         let has_failed_often = self.dialer.failures(&incarnation_id.name) >= FORGET_RTT_AFTER_DIAL_FAILURES;
         let (urgency, plan) = match &link {
             Some(link) if !needs_link(link) => {
@@ -207,6 +207,8 @@ impl ClusterTransport {
             None if beats && self.context.path_to(incarnation_id).is_some() => {
                 (DialUrgency::Reached, DialPlan::Tcp)
             }
+            // The member does not answer datagrams, so the full packets of a QUIC handshake would only add to the queue.
+            _ if (beats || vouched) && may_be_thin => (DialUrgency::Live, DialPlan::Tcp),
             _ if beats || vouched => (DialUrgency::Live, self.seed_plan()),
             _ => (DialUrgency::Dead, DialPlan::Tcp),
         };

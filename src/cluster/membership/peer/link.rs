@@ -11,8 +11,9 @@ use tokio::sync::Notify;
 
 use super::Peer;
 use crate::cluster::network::hop::HopQueue;
-use crate::cluster::network::link::{LinkPingState, TransportRoundTrip};
+use crate::cluster::network::link::LinkPingState;
 use crate::cluster::network::link_state::{LinkLivenessProof, LinkTransport};
+use crate::cluster::network::quic::QuicTimers;
 use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters, TcpWireMeter};
 use crate::cluster::wire::relay::RoutedHead;
@@ -52,8 +53,8 @@ pub struct Link {
     pub wake: Arc<Notify>,
     /// The window that limits its writes while it is slow. A WAN link does not use it.
     pub window: Arc<SharedSendWindow>,
-    /// The round trip as QUIC measures it.
-    pub transport_round_trip: TransportRoundTrip,
+    /// The timers of its QUIC connection.
+    pub quic: Option<QuicTimers>,
     /// Counts the bytes of its TCP connection.
     pub wire: Arc<TcpWireMeter>,
     /// Ends both tasks of the link.
@@ -119,7 +120,7 @@ impl Link {
         }
         let round_trip = now.saturating_duration_since(asked);
         // A pong also waits behind lost packets. QUIC knows the time in the network alone.
-        let in_network = self.transport_round_trip.read().map_or(round_trip, |it| it.min(round_trip));
+        let in_network = self.quic.as_ref().map_or(round_trip, |it| it.round_trip().min(round_trip));
         let holds_messages = self.window.holds_messages(self.id, now);
         self.window.handle_answer(self.id, asked, in_network, now);
         self.shortest_round_trip.fetch_min(round_trip.as_micros() as u64, Ordering::Relaxed);

@@ -128,6 +128,11 @@ impl DialAttempts {
         self.running > 0
     }
 
+    /// Returns whether an attempt is running that has not become a link.
+    pub fn is_unanswered(&self, holds_link: bool) -> bool {
+        self.running > u32::from(holds_link)
+    }
+
     /// Returns the number of failures in a row.
     pub fn failures(&self) -> u32 {
         self.failures

@@ -101,6 +101,18 @@ impl NodeDialer {
         self.targets.lock().contains_key(&NodeDialTarget::Member(name.clone()))
     }
 
+    /// Returns the number of running attempts that have not become links. `status_of` returns `None` for a target that needs no dial.
+    pub(crate) fn unanswered(
+        &self,
+        status_of: impl Fn(&NodeDialTarget) -> Option<DialTargetStatus>,
+    ) -> usize {
+        let targets = self.targets.lock();
+        targets
+            .iter()
+            .filter(|(target, it)| status_of(target).is_some_and(|status| it.is_unanswered(status.held)))
+            .count()
+    }
+
     /// Returns how many attempts at a member have failed in a row.
     pub(crate) fn failures(&self, name: &NodeName) -> u32 {
         self.targets.lock().get(&NodeDialTarget::Member(name.clone())).map_or(0, DialAttempts::failures)

@@ -1,12 +1,10 @@
 //! A connection to another node, over either transport.
 
-use std::time::Duration;
-
 use tokio::io::{Join, join};
 
 use super::tls::{ReadHalf, WriteHalf};
 use crate::cluster::network::link_state::LinkTransport;
-use crate::cluster::network::quic::{QuicConnection, QuicStream};
+use crate::cluster::network::quic::{QuicConnection, QuicStream, QuicTimers};
 use crate::machine::socket::{PacketCount, SocketControl, SocketStream};
 
 /// The two directions of a connection as one stream.
@@ -26,17 +24,6 @@ pub enum TransportHandle {
     Tcp(SocketControl),
     /// QUIC.
     Quic(QuicConnection),
-}
-
-/// Reads the smoothed round trip of a QUIC connection. TCP has none.
-#[derive(Debug)]
-pub struct TransportRoundTrip(Option<quinn::Connection>);
-
-impl TransportRoundTrip {
-    /// Returns the round trip, if the transport measures it.
-    pub fn read(&self) -> Option<Duration> {
-        self.0.as_ref().map(quinn::Connection::rtt)
-    }
 }
 
 impl From<SocketStream> for UnauthenticatedConnection {
@@ -73,12 +60,12 @@ impl TransportHandle {
         }
     }
 
-    /// Returns the transport's own measurement of the round trip.
-    pub fn round_trip(&self) -> TransportRoundTrip {
-        TransportRoundTrip(match self {
+    /// Returns the timers of a QUIC connection.
+    pub fn quic_timers(&self) -> Option<QuicTimers> {
+        match self {
             TransportHandle::Tcp(_) => None,
-            TransportHandle::Quic(quic) => Some(quic.connection.clone()),
-        })
+            TransportHandle::Quic(quic) => Some(quic.timers()),
+        }
     }
 
     /// Returns a function that counts the peer's QUIC acknowledgements, as a sign of life. With TCP the count is 0,

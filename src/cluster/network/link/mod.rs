@@ -25,7 +25,7 @@ mod preamble;
 mod secure;
 mod tls;
 
-pub use connection::{Halves, TransportHandle, TransportRoundTrip, UnauthenticatedConnection};
+pub use connection::{Halves, TransportHandle, UnauthenticatedConnection};
 pub use error::{LinkError, MalformedWanFrame, decode_frame_body};
 pub use handshake::{
     Accepts, EstablishedStream, HandshakeError, LinkCredentials, decrypt_received_into, exchange_preambles,

@@ -118,6 +118,11 @@ impl LinkQualityGauge {
         if former.shortest() <= FAST && self.network.shortest() > FAST && self.network.is_thin {
             self.round_trips.forget_answers();
         }
+        // The node has come to a LAN. The former losses would make the link switch to QUIC, which floods the next slow network.
+        if former.shortest() > FAST && self.network.shortest() <= FAST {
+            (self.loss, self.loss_at_answer) = Default::default();
+            self.link.iter_mut().for_each(|link| link.had_outage = true);
+        }
         if self.network.is_thin {
             // Congestion is no fault of the link. So its degradations are forgotten, as are the TCP losses from just
             // before the congestion was detected.

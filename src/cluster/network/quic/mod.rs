@@ -9,6 +9,7 @@
 //! | file | job |
 //! |---|---|
 //! | `port` | shares the one UDP socket with the membership gossip |
+//! | `repeats` | holds back the early repeats of a connection that has left its LAN |
 //! | `sender` | keeps the data that waits in a connection short |
 //! | `settings` | has the timers, the limits and the TLS of the endpoint |
 //! | `congestion` | does not take a loss for congestion while the round trip stays short |
@@ -18,6 +19,7 @@
 
 mod congestion;
 mod port;
+mod repeats;
 mod sender;
 mod settings;
 
@@ -39,7 +41,7 @@ use crate::machine::socket::{DatagramSocket, PacketCount, SentPackets};
 use crate::machine::{clock, spawn};
 #[cfg(any(test, fuzzing))]
 pub(crate) use port::fuzz;
-use port::{QuicAddressPermit, QuicAndGossipSocket};
+use port::{QuicAddressPermit, QuicAndGossipSocket, SharedRepeatSpacing};
 pub use sender::QuicSender;
 
 /// The longest time for the handshake of a connection that another node opens.
@@ -68,8 +70,28 @@ pub struct QuicStream {
 
 /// A connection. When this is dropped, it delivers what was written and closes.
 pub struct QuicConnection {
-    pub(super) connection: quinn::Connection,
+    connection: quinn::Connection,
+    repeats: SharedRepeatSpacing,
     _in_use: oneshot::Sender<()>,
+}
+
+/// The timers of a connection. This does not keep it open.
+#[derive(Debug)]
+pub struct QuicTimers {
+    connection: quinn::Connection,
+    repeats: SharedRepeatSpacing,
+}
+
+impl QuicTimers {
+    /// Returns the smoothed round trip, from which QUIC takes the time of a repeat.
+    pub fn round_trip(&self) -> Duration {
+        self.connection.rtt()
+    }
+
+    /// Sets the least time before a repeat.
+    pub fn space_repeats(&self, pause: Duration) {
+        self.repeats.lock().pause = pause;
+    }
 }
 
 impl QuicEndpoint {
@@ -161,6 +183,7 @@ impl QuicStream {
         expected: QuicAddressPermit,
     ) -> QuicStream {
         let ((in_use, ended), delivered, closing) = (oneshot::channel(), write.stopped(), connection.clone());
+        let repeats = expected.2.clone();
         spawn(async move {
             let _ = ended.await;
             let _ = timeout(QUIC_CLOSE_LINGER, delivered).await;
@@ -170,8 +193,8 @@ impl QuicStream {
             tokio::time::sleep((3 * closing.rtt()).clamp(QUIC_CLOSE_LINGER / 50, QUIC_CLOSE_LINGER)).await;
             drop(expected);
         });
-        let write = QuicSender::new(write, connection.clone());
-        QuicStream { read, write, connection: QuicConnection { connection, _in_use: in_use } }
+        let write = QuicSender::new(write, connection.clone(), repeats.clone());
+        QuicStream { read, write, connection: QuicConnection { connection, repeats, _in_use: in_use } }
     }
 }
 
@@ -179,6 +202,11 @@ impl QuicConnection {
     /// Raises the receive window. Call this once the peer has authenticated as a node.
     pub fn raise_receive_window(&self) {
         self.connection.set_receive_window(settings::AUTHENTICATED_RECEIVE_WINDOW);
+    }
+
+    /// Returns the connection's timers.
+    pub fn timers(&self) -> QuicTimers {
+        QuicTimers { connection: self.connection.clone(), repeats: self.repeats.clone() }
     }
 
     /// Returns a function that counts the acknowledgements of the other end.
@@ -189,11 +217,14 @@ impl QuicConnection {
 
     /// Returns a handle that reads how many packets the connection has sent and lost.
     pub fn packets(&self) -> PacketCount {
-        let connection = self.connection.clone();
+        let (connection, repeats) = (self.connection.clone(), self.repeats.clone());
+        let before = repeats.lock().withheld;
         PacketCount::new(move || {
             let path = connection.stats().path;
+            let withheld = repeats.lock().withheld - before;
+            let [count, lost] = [path.sent_packets, path.lost_packets].map(|it| it.saturating_sub(withheld));
             // The socket counts the bytes of all datagrams.
-            Some(SentPackets { count: path.sent_packets, lost: path.lost_packets, wire_bytes: 0 })
+            Some(SentPackets { count, lost, wire_bytes: 0 })
         })
     }
 }

@@ -18,6 +18,8 @@ use quinn::{AsyncUdpSocket, UdpPoller};
 use rumormq_gossip::chitchat::Datagrams;
 use tokio::sync::Notify;
 
+use super::repeats::RepeatSpacing;
+use crate::machine::clock;
 use crate::machine::socket::{DatagramSocket, frame_header_bytes};
 
 /// The prefix of all QUIC connection identifiers, which tells QUIC packets from gossip. Gossip has `MQ` at that offset.
@@ -34,13 +36,15 @@ pub(super) struct QuicAndGossipSocket {
     socket: RwLock<Option<DatagramSocket>>,
     address: SocketAddr,
     accepts: bool,
-    /// The number of QUIC connections with each address. No other lock is taken while this is held.
-    expected: Mutex<BTreeMap<SocketAddr, usize>>,
+    /// The number of QUIC connections with each address, and their repeats. Only the lock of those is taken while this is held.
+    expected: Mutex<BTreeMap<SocketAddr, (usize, SharedRepeatSpacing)>>,
     dropped: IntCounter,
     wire_bytes: IntCounter,
     gossip: Mutex<GossipInbox>,
     arrived: Notify,
 }
+
+pub(super) type SharedRepeatSpacing = Arc<Mutex<RepeatSpacing>>;
 
 #[derive(Default)]
 struct GossipInbox {
@@ -49,7 +53,7 @@ struct GossipInbox {
 }
 
 /// Lets the datagrams of an address through to QUIC, until this is dropped.
-pub(super) struct QuicAddressPermit(Arc<QuicAndGossipSocket>, SocketAddr);
+pub(super) struct QuicAddressPermit(Arc<QuicAndGossipSocket>, SocketAddr, pub SharedRepeatSpacing);
 
 /// The protocol of a datagram, by its first bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,8 +86,10 @@ impl QuicAndGossipSocket {
     }
 
     pub fn expect(self: &Arc<Self>, address: SocketAddr) -> QuicAddressPermit {
-        *self.expected.lock().entry(unmap_ipv4_address(address)).or_default() += 1;
-        QuicAddressPermit(self.clone(), unmap_ipv4_address(address))
+        let (address, mut expected) = (unmap_ipv4_address(address), self.expected.lock());
+        let (count, repeats) = expected.entry(address).or_default();
+        *count += 1;
+        QuicAddressPermit(self.clone(), address, repeats.clone())
     }
 
     pub fn has_connections(&self) -> bool {
@@ -103,11 +109,22 @@ impl QuicAndGossipSocket {
         Ok(())
     }
 
+    /// Returns whether a datagram is a repeat that comes too early. A handshake has timers of its own.
+    fn withholds(&self, Transmit { destination, contents, .. }: &Transmit<'_>) -> bool {
+        let (expected, has_short_header) =
+            (self.expected.lock(), contents.first().is_some_and(|it| *it < 0x80));
+        let repeats = expected.get(&unmap_ipv4_address(*destination)).filter(|_| has_short_header);
+        repeats.is_some_and(|(_, repeats)| !repeats.lock().admit(contents.len(), clock::now()))
+    }
+
     /// Returns whether a datagram is for QUIC. Any other is passed on or dropped here.
     fn sort(&self, datagram: &[u8], from: SocketAddr) -> bool {
         match DatagramKind::of(datagram) {
             DatagramKind::Opening if self.accepts => return true,
-            DatagramKind::Opening | DatagramKind::Quic if self.expected.lock().contains_key(&from) => {
+            DatagramKind::Opening | DatagramKind::Quic
+                if let Some((_, repeats)) = self.expected.lock().get(&from) =>
+            {
+                repeats.lock().handle_arrival();
                 return true;
             }
             DatagramKind::Opening | DatagramKind::Quic => self.dropped.inc(),
@@ -177,6 +194,7 @@ impl AsyncUdpSocket for QuicAndGossipSocket {
         // Stateless resets are not sent. They lack the prefix `QUIC_CONNECTION_ID_PREFIX`, so the receiver would count them as malformed
         // gossip.
         if DatagramKind::of(transmit.contents) != DatagramKind::Other
+            && !self.withholds(transmit)
             && let Err(error) = self.send(transmit)
         {
             tracing::trace!(to = %transmit.destination, %error, "a QUIC datagram was not sent");
@@ -246,8 +264,8 @@ impl Datagrams for QuicAndGossipSocket {
 impl Drop for QuicAddressPermit {
     fn drop(&mut self) {
         let mut expected = self.0.expected.lock();
-        expected.entry(self.1).and_modify(|count| *count -= 1);
-        expected.retain(|_, count| *count > 0);
+        expected.entry(self.1).and_modify(|(count, _)| *count -= 1);
+        expected.retain(|_, (count, _)| *count > 0);
     }
 }
 

@@ -8,6 +8,7 @@ use std::task::{Context, Poll};
 use quinn::{Connection, SendStream};
 use tokio::io::AsyncWrite;
 
+use super::port::SharedRepeatSpacing;
 use super::settings::AUTHENTICATED_RECEIVE_WINDOW;
 use crate::cluster::network::link_state::FAST;
 
@@ -18,13 +19,18 @@ const SEND_BUFFER_EXTRA_BYTES: u64 = 32 << 10;
 pub struct QuicSender {
     stream: SendStream,
     connection: Connection,
+    repeats: SharedRepeatSpacing,
     /// The most bytes that are written and not acknowledged.
     window: u64,
 }
 
 impl QuicSender {
-    pub(super) fn new(stream: SendStream, connection: Connection) -> QuicSender {
-        QuicSender { stream, connection, window: AUTHENTICATED_RECEIVE_WINDOW.into() }
+    pub(super) fn new(
+        stream: SendStream,
+        connection: Connection,
+        repeats: SharedRepeatSpacing,
+    ) -> QuicSender {
+        QuicSender { stream, connection, repeats, window: AUTHENTICATED_RECEIVE_WINDOW.into() }
     }
 }
 
@@ -43,6 +49,7 @@ impl AsyncWrite for QuicSender {
             self.window = window;
             self.connection.set_send_window(window);
         }
+        self.repeats.lock().handle_write();
         AsyncWrite::poll_write(Pin::new(&mut self.stream), cx, bytes)
     }
 

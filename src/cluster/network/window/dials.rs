@@ -21,22 +21,30 @@ pub struct DialTurns {
     wake: Arc<Notify>,
     /// Set once a dial has got no room, to the time at which room may become free.
     refused: Option<Option<Instant>>,
+    /// The dials that have neither failed nor become links. The dialling task sets this before it asks.
+    pub unanswered: usize,
 }
 
 impl DialTurns {
     /// Creates the sender. `wake` is notified when a refused dial has to be asked for again.
     pub fn new(window: Arc<SharedSendWindow>, wake: Arc<Notify>) -> DialTurns {
-        DialTurns { window, wake, refused: None }
+        DialTurns { window, wake, refused: None, unanswered: 0 }
     }
 
     /// Takes the room for one dial, and returns whether there was any. On a fast network, a dial needs none.
     pub fn take(&mut self, class: SendClass, network: NetworkConditions, now: Instant) -> bool {
+        // The system repeats the packets of a dial for seconds, so a network that may be full has few at a time.
+        let most = if class == SendClass::Control { 2 } else { 1 };
+        if network.may_be_full() && self.unanswered >= most {
+            return false;
+        }
         if self.refused.is_none() && is_slow(network) {
             match self.request(Some(class), network, now) {
                 Ok(_) => self.window.handle_dial(DIALS_SENDER_ID, class, now),
                 Err(ask_again) => self.refused = Some(ask_again),
             }
         }
+        self.unanswered += usize::from(self.refused.is_none());
         self.refused.is_none()
     }
 
@@ -90,6 +98,16 @@ mod tests {
             }
             assert_eq!(at - now, Duration::from_millis(next_after));
         }
+    }
+
+    #[test]
+    fn dials_without_an_answer_hold_up_further_ones_on_a_thin_network() {
+        let now = Instant::now();
+        let (_, mut turns, network) = on_network(200, now);
+        let network = NetworkConditions { is_thin: true, ..network };
+        turns.unanswered = 1;
+        let classes = [SendClass::Background, SendClass::Control, SendClass::Control];
+        assert_eq!(classes.map(|class| turns.take(class, network, now)), [false, true, false]);
     }
 
     #[test]
