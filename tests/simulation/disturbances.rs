@@ -4,6 +4,9 @@
 //! |---|---|
 //! | `leave` | The cluster has run on `lan`. Then the network becomes the slow one. |
 //! | `leave_idle` | As `leave`, but the readings begin only two minutes later. |
+//! | `leave_again` | The cluster has come from the slow network to `lan`, and leaves again. |
+//! | `leave_lossy_lan` | As `leave`, from a LAN that loses 5 % of its packets, where links use QUIC. |
+//! | `operator` | An operator runs `status` again and again. |
 //! | `fades` | The whole channel is dead for 1 to 4 s, every 10 to 20 s. |
 //! | `ferry` | The last node is in range for 20 s in every 2 minutes. |
 //! | `picture` | A client retains 100 kB of random bytes. |
@@ -17,8 +20,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use futures_util::FutureExt;
 use parking_lot::Mutex;
+use rumormq::admin::NodeView;
 use rumormq::emulation::NetworkProfile;
+use rumormq::sensitive::RedactionAudience;
 use support::random::Random;
 
 use crate::isolation::isolated;
@@ -254,6 +260,45 @@ fn leave(seed: u64, network: NetworkProfile) -> Vec<String> {
     findings
 }
 
+fn leave_again(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, network, network);
+    trial.begin_readings(3 * MINUTE);
+    trial.script.nodes.world.run(MINUTE / 2);
+    trial.script.nodes.world.network().change_to(NetworkProfile { nodes: network.nodes, ..named("lan") });
+    trial.script.nodes.world.run(20_000);
+    trial.script.nodes.world.network().take_sent();
+    trial.script.nodes.world.network().change_to(network);
+    trial.finish(usual_delay_max(network), None)
+}
+
+fn leave_lossy_lan(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, NetworkProfile { loss_percent: 5.0, ..named("lan") }, network);
+    trial.begin_readings(4 * MINUTE);
+    trial.script.nodes.world.run(MINUTE);
+    trial.script.nodes.world.network().take_sent();
+    trial.script.nodes.world.network().change_to(network);
+    trial.finish(usual_delay_max(network), None)
+}
+
+fn operator(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial::start(seed, network, network);
+    trial.begin_readings(2 * MINUTE);
+    let mut silent = 0;
+    for _ in 0..20 {
+        let ask = |view: &dyn NodeView| {
+            view.inspection().map(|it| tokio::spawn(it.overview(None, RedactionAudience::Admin)))
+        };
+        let asking = trial.script.nodes.ask(1, ask).flatten().expect("the node answers");
+        while !asking.is_finished() {
+            trial.run(1);
+        }
+        let overview = asking.now_or_never().and_then(Result::ok).expect("an overview");
+        silent += overview.nodes.iter().filter(|it| it.silent.is_some()).count();
+    }
+    trial.judge(silent <= 2, format!("{silent} reports of nodes are missing in 20 rounds"));
+    trial.finish(usual_delay_max(network), None)
+}
+
 fn leave_idle(seed: u64, network: NetworkProfile) -> Vec<String> {
     let mut trial = Trial::start(seed, named("lan"), network);
     trial.script.nodes.world.network().take_sent();
@@ -405,6 +450,24 @@ fn a_channel_that_stays_dead_has_findings() {
 #[ignore = "slow"]
 fn nodes_leave_a_lan_and_return() {
     check_on_slow_network(leave);
+}
+
+#[test]
+#[ignore = "slow"]
+fn nodes_leave_a_lan_to_which_they_have_returned() {
+    check_on_slow_network(leave_again);
+}
+
+#[test]
+#[ignore = "slow"]
+fn nodes_leave_a_lan_that_loses_packets() {
+    check_on_slow_network(leave_lossy_lan);
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_operator_who_asks_again_and_again_does_not_overload_the_channel() {
+    check_on_slow_network(operator);
 }
 
 #[test]

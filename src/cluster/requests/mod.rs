@@ -9,6 +9,7 @@ mod dispatcher;
 mod request;
 
 use std::collections::BTreeMap;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -18,10 +19,11 @@ use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 use serde_bytes::{ByteBuf, Bytes};
 use tokio::sync::{Semaphore, oneshot};
-use tokio::time::{sleep_until, timeout_at};
+use tokio::time::{sleep_until, timeout, timeout_at};
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Peer;
+use crate::cluster::network::link_state::is_slow;
 use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::forward::append_skippable;
@@ -38,6 +40,8 @@ const REQUEST_UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The assumed bytes per second of the slowest WAN link. A request with a sink's rows is resent after its transfer time
 /// at this rate plus [`REQUEST_UNREACHABLE_TIMEOUT`].
 const SLOWEST_WAN_BYTES_PER_SECOND: u64 = 1000;
+/// On a slow network, one in so many members is asked at a time.
+const SLOW_NETWORK_MEMBERS_PER_REQUEST: usize = 8;
 /// How many requests of a class are remembered, so that a repeat is not carried out again, and for how long.
 const REQUEST_DEDUP_CACHE_LIMITS: (usize, Duration) = (1024, Duration::from_secs(600));
 /// The longest response that is cached for a repeated request, except for a sink's rows. Other requests with longer
@@ -171,8 +175,23 @@ impl InterNodeRequests {
         members.retain(|name, _| is_asked(name));
         let permit = timeout_at(deadline.into(), self.classes[request.class as usize].asking.acquire()).await;
         let (request, has_permit) = (&request, permit.is_ok());
+        // Each member has a window of its own. If all answered at once, they would fill a slow network together.
+        let network = self.transport.conditions();
+        let is_paced = |to: &IncarnationId| {
+            is_slow(network) && self.context.answers(to) && !self.context.is_far(&to.name)
+        };
+        let turns = &Semaphore::new(members.len().div_ceil(SLOW_NETWORK_MEMBERS_PER_REQUEST));
         join_all(members.into_iter().map(|(name, start)| async move {
             match start {
+                Ok(start) if has_permit && is_paced(&start) => {
+                    let turn = turns.acquire().await;
+                    let mut exchange =
+                        pin!(self.exchange(start, request, deadline + 2 * network.unseen_queue()));
+                    // A member that takes long is probably busy, so the next one is asked meanwhile.
+                    let early = timeout(network.unseen_queue() / 2 + 2 * network.delay, &mut exchange).await;
+                    drop(turn);
+                    (name, if let Ok(response) = early { response } else { exchange.await })
+                }
                 Ok(start) if has_permit => (name, self.exchange(start, request, deadline).await),
                 unasked => (name, unasked.and(Err(NoResponseReason::Late))),
             }

@@ -63,10 +63,11 @@ impl ConsoleInspector {
         wait: Option<Duration>,
         audience: RedactionAudience,
     ) -> OverviewView {
-        // WAN links may be metered.
+        // WAN links may be metered, and the reports of a slow site would take most of its network.
+        let in_site = self.node.cluster.context.round_trip_in_site().as_millis() as u64;
         let pauses = [
             (ReportQueryGroup::Own, 300),
-            (ReportQueryGroup::Site, 300),
+            (ReportQueryGroup::Site, (100 * in_site).clamp(300, 5000)),
             (ReportQueryGroup::OtherSites, 5000),
         ];
         let rounds = pauses.map(|(group, pause_ms)| {
