@@ -128,6 +128,8 @@ pub struct ClusterEvidence {
     pub is_stranded: bool,
     /// The longest round trip to a member.
     pub round_trip: Duration,
+    /// The time for which nodes gather changes before they send them.
+    pub gathering: Duration,
 }
 
 /// Overdue changes.
@@ -254,7 +256,8 @@ impl ConvergenceTracker {
 
     /// Handles the present evidence. `now_ms` is `now` in milliseconds since 1970.
     pub fn handle_evidence(&mut self, evidence: ClusterEvidence, now: Instant, now_ms: u64) {
-        let patience = CONVERGENCE_PATIENCE + (4 * evidence.round_trip).min(CONVERGENCE_PATIENCE);
+        let with_slack = |slack: Duration| CONVERGENCE_PATIENCE + slack.min(CONVERGENCE_PATIENCE);
+        let patience = with_slack(4 * evidence.round_trip);
         let former = std::mem::take(&mut self.members);
         let (mut met, mut has_healed) = (BTreeSet::new(), false);
         for (name, evidence) in evidence.members {
@@ -266,7 +269,12 @@ impl ConvergenceTracker {
             }
             self.members.insert(name, reach);
         }
-        self.follow_changes(evidence.lags, &met, patience, now);
+        self.follow_changes(
+            evidence.lags,
+            &met,
+            with_slack(4 * evidence.round_trip + evidence.gathering),
+            now,
+        );
 
         let oldest_overdue = self.changes.values().filter_map(|it| it.overdue).map(|it| it.since).min();
         if self.state == ClusterState::Partitioned && now >= self.open_until {

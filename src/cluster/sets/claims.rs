@@ -142,7 +142,10 @@ impl ReplicatedSets {
                 ..ClaimValue::default()
             };
             let remark = remark.write();
-            node.retire_saying(SESSION_CLAIMS_SET, key, &remark, clock::cluster_ms(), now);
+            node.lazily(|it| it.retire_saying(SESSION_CLAIMS_SET, key, &remark, clock::cluster_ms(), now));
+            if !own.value.is_transient {
+                node.release_gathered(SESSION_CLAIMS_SET);
+            }
         });
     }
 
@@ -165,18 +168,22 @@ impl ReplicatedSets {
             // The claim must be later than that of a node to which the client was connected just before.
             replication.node.absorb(at);
             let former = replication.node.latest(SESSION_CLAIMS_SET, key).map(|latest| Claim::of(&latest));
-            let me = replication.node.me();
-            let holder =
-                replication.node.winner(SESSION_CLAIMS_SET, key).filter(|winner| winner.replica != *me);
+            let owner = replication.node.winner(SESSION_CLAIMS_SET, key).map(|winner| Claim::of(&winner));
+            let is_elsewhere = owner.as_ref().is_some_and(|it| it.owner != *replication.node.me());
             // If no node is known to have the session, there is nothing to wait for.
-            let is_let_in = !waits || holder.is_none();
+            let is_let_in = !waits || !is_elsewhere;
+            // Other nodes need the claim at once if they have the session, or would not know where to fetch it.
+            let is_urgent = is_elsewhere || !is_transient && owner.is_none_or(|it| it.value.is_transient);
             let value = match (discard, former) {
                 (true, former) => ClaimValue::discarding_older_sessions(former.as_ref(), at, is_let_in),
                 (false, Some(former)) => ClaimValue { adopts: false, ..former.value },
                 (false, None) => ClaimValue::default(),
             };
             let (value, node) = (ClaimValue { is_transient, ..value }.write(), &mut replication.node);
-            let written = node.write(SESSION_CLAIMS_SET, key, &value, at.ms(), now);
+            let written = node.lazily(|it| it.write(SESSION_CLAIMS_SET, key, &value, at.ms(), now));
+            if is_urgent {
+                node.release_gathered(SESSION_CLAIMS_SET);
+            }
             let stamp = Stamp(own.0.saturating_add(1));
             if written.stamp < stamp
                 && let Some(seq) = node.restore(SESSION_CLAIMS_SET, key, Some(&value), stamp, now)

@@ -60,6 +60,7 @@ impl ReplicatedSets {
             is_joining,
             is_stranded: !is_joining && self.transport.has_never_reached_cluster(),
             round_trip: self.context.round_trip(),
+            gathering: self.transport.conditions().gathering(),
         }
     }
 

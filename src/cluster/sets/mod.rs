@@ -172,10 +172,13 @@ impl ReplicatedSets {
         Some(self.replication.try_lock()?.node.summary())
     }
 
-    /// Returns the sequence number of this node's last change of a set, or 0 if there is none.
+    /// Returns the sequence number of this node's last change of a set, or 0 if there is none. Other nodes may wait for that
+    /// change, so it is not gathered any longer.
     pub(super) fn last_change(&self, set: SetId) -> u64 {
-        let node = self.node();
-        node.applied(set, node.me()).map_or(0, |head| head.seq)
+        self.with_replication(clock::now(), |it| {
+            it.node.release_gathered(set);
+            it.node.head(set).seq
+        })
     }
 }
 

@@ -53,7 +53,9 @@ impl ReplicatedSets {
         self.with_replication(now, |replication| {
             for filter in filters {
                 match filter.share {
-                    None => replication.interest.remove(&mut replication.node, &filter.filter, now),
+                    None => {
+                        replication.node.lazily(|node| replication.interest.remove(node, &filter.filter, now))
+                    }
                     Some(_) => replication.refresh_group(filter, &*self.context.host, now),
                 }
             }

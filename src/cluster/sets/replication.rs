@@ -148,6 +148,7 @@ impl SetReplication {
     /// Handles the measured state of the network. On a slow one, lanes travel in pieces that take a few round trips each.
     pub fn handle_network(&mut self, network: NetworkConditions, window: &SharedSendWindow) {
         self.node.handle_network(network.delay, network.pause());
+        self.node.gather_for(network.gathering());
         let piece = is_slow(network).then(|| (SLOW_DELTA_WINDOWS * window.size()).max(SLOW_DELTA_BYTES_MIN));
         self.node.limit_delta_bytes(piece);
     }
