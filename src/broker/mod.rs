@@ -109,7 +109,7 @@ pub use naming::{BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, edge_
 use persistence::RestoredEntryCounts;
 pub use persistence::{
     AfterSaveActions, BrokerStorage, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters,
-    append_body_blocks_for_keeper, encode_changes_for_keeper,
+    append_body_blocks_for_keeper, as_delivery_progress, encode_changes_for_keeper,
 };
 use publish::PublishPipeline;
 pub use publish::{DetailedPublishError, Published, RouteBarrier, TopicResolver, Unpublished};

@@ -57,7 +57,9 @@ pub use entries::{decode_pair_or_default, write};
 pub use full_sync::ReplicaFullSync;
 use positions::SavedStreamPositions;
 use replicas::HeldReplicasLock;
-pub use replicas::{HeldReplicas, append_body_blocks_for_keeper, encode_changes_for_keeper};
+pub use replicas::{
+    HeldReplicas, append_body_blocks_for_keeper, as_delivery_progress, encode_changes_for_keeper,
+};
 pub use restore::{RestoredEntryCounts, RestoredSession};
 pub(crate) use saved_message::SavedMessage;
 use sessions::UnsavedSessions;
@@ -194,6 +196,16 @@ pub struct AfterSaveActions {
     count: usize,
     /// The callbacks to run when the batch is stored.
     awaited: Vec<WhenStored>,
+}
+
+impl CollectedSaveBatch {
+    /// Returns whether anything waits until the keeper has the batch, or the batch has more for the keeper than its changes.
+    pub fn is_urgent_for_keeper(&self) -> bool {
+        !(self.waiting.clients.is_empty() && self.waiting.turns.is_empty())
+            || self.stored.is_awaited()
+            || self.is_passing
+            || !(self.passed_on.is_empty() && self.blocks.is_empty())
+    }
 }
 
 impl AfterSaveActions {

@@ -11,6 +11,7 @@
 //!
 //! Each stage is reached in the order of the batches, so one number says how far it is.
 
+mod deferral;
 mod disk_queue;
 mod pending;
 mod replica_window;
@@ -19,6 +20,7 @@ mod tests;
 
 use std::time::Instant;
 
+pub use deferral::{DeferredChanges, REPLICA_DEFERRAL_MAX};
 pub use disk_queue::{DiskJob, DiskState, DiskWriteScheduler};
 pub use pending::PendingByBatch;
 pub use replica_window::{

@@ -39,6 +39,8 @@ pub struct ReplicaSendWindow {
     /// The changes that wait for room in the send window: the number of their first batch, and their encoded bytes.
     unsent: Option<(u64, Vec<u8>)>,
     parts: VecDeque<ReplicaBatchGroup>,
+    /// The first batch whose changes come with a later one.
+    deferred_from: Option<u64>,
     /// How many pieces (frames of changes) the keeper has acknowledged. The next two fields count those sent and
     /// created.
     acknowledged: u64,
@@ -85,8 +87,8 @@ pub enum ReplicaSyncState {
 /// The changes of one batch that are sent to the keeper.
 #[derive(Debug)]
 pub struct BatchChangesForKeeper {
-    /// The changes, encoded.
-    pub bytes: Vec<u8>,
+    /// The changes, encoded, with those of deferred batches. `None` defers this batch.
+    pub bytes: Option<Vec<u8>>,
     /// Whether the batches so far have all of the node's own state.
     pub is_filled: bool,
     /// Whether, before this batch, the keeper lacked some of the other nodes' replicas that this node passes on to it.
@@ -160,6 +162,7 @@ impl ReplicaSendWindow {
             last_batch,
             unsent: None,
             parts: VecDeque::new(),
+            deferred_from: None,
             acknowledged: 0,
             sent: 0,
             made: 0,
@@ -184,7 +187,8 @@ impl ReplicaSendWindow {
     /// Returns the last batch of which the keeper lacks nothing.
     pub fn replicated(&self) -> u64 {
         let first = self.parts.front().map(|part| part.first_batch);
-        first.or(self.unsent.as_ref().map(|(first, _)| *first)).map_or(self.last_batch, |first| first - 1)
+        let first = first.or(self.unsent.as_ref().map(|(first, _)| *first)).or(self.deferred_from);
+        first.map_or(self.last_batch, |first| first - 1)
     }
 
     /// Returns whether the keeper has all of this node's state, and the other nodes' replicas that this node passes on.
@@ -231,8 +235,14 @@ impl ReplicaSendWindow {
             || self.may_send_more_initial_state() && (!self.is_filled || self.is_passing)
     }
 
+    /// Returns whether changes that nothing waits for may come with a later batch.
+    pub fn may_defer(&self) -> bool {
+        self.is_slow && self.state == ReplicaSyncState::Awaited && self.is_whole() && !self.lacks_blocks
+    }
+
     pub(super) fn is_idle(&self) -> bool {
-        self.state == ReplicaSyncState::Silent || self.is_whole() && !self.is_busy() && !self.lacks_blocks
+        self.state == ReplicaSyncState::Silent
+            || self.is_whole() && !self.is_busy() && !self.lacks_blocks && self.deferred_from.is_none()
     }
 
     pub(super) fn has_room(&self) -> bool {
@@ -240,7 +250,13 @@ impl ReplicaSendWindow {
     }
 
     pub(super) fn handle_batch(&mut self, batch: u64, for_keeper: BatchChangesForKeeper, now: Instant) {
-        let BatchChangesForKeeper { mut bytes, is_filled, is_passing } = for_keeper;
+        let BatchChangesForKeeper { bytes, is_filled, is_passing } = for_keeper;
+        let Some(mut bytes) = bytes else {
+            assert!(self.may_defer(), "the replica needs this batch");
+            (self.last_batch, self.deferred_from) = (batch, self.deferred_from.or(Some(batch)));
+            return;
+        };
+        let first = self.deferred_from.take().unwrap_or(batch);
         assert!(is_filled || !self.is_filled, "a complete copy lacks older state");
         if self.may_send_more_initial_state() && (!self.is_filled || is_passing) {
             self.last_fill = batch;
@@ -251,7 +267,7 @@ impl ReplicaSendWindow {
             !bytes.is_empty() || !self.state.is_complete() || self.lacks_blocks || self.last_fill == batch;
         match &mut self.unsent {
             Some((_, unsent)) => unsent.append(&mut bytes),
-            None if is_needed => self.unsent = Some((batch, bytes)),
+            None if is_needed => self.unsent = Some((first, bytes)),
             None => {}
         }
         self.group_unsent_batches(now);

@@ -41,7 +41,8 @@ impl Stand {
     }
 
     fn batch(&mut self, bytes: usize) {
-        let for_keeper = BatchChangesForKeeper { bytes: vec![7; bytes], is_filled: true, is_passing: false };
+        let for_keeper =
+            BatchChangesForKeeper { bytes: Some(vec![7; bytes]), is_filled: true, is_passing: false };
         let (number, for_keeper) =
             (self.saver.last_batch_number() + 1, self.saver.replica.is_some().then_some(for_keeper));
         self.saver.handle_batch(number, bytes > 0, for_keeper, self.now);
@@ -90,6 +91,22 @@ impl Stand {
         let SaveProgress { written, safe, stored } = self.saver.poll_progress();
         [written, safe, stored]
     }
+}
+
+#[test]
+fn a_deferred_batch_is_safe_only_with_the_batch_that_carries_its_changes() {
+    let mut stand = Stand::with_keeper(false);
+    assert!(!stand.replica().may_defer(), "the keeper is on a LAN");
+    stand.replica().is_slow = true;
+    for batch in [3, 4] {
+        let deferred = BatchChangesForKeeper { bytes: None, is_filled: true, is_passing: false };
+        stand.saver.handle_batch(batch, false, Some(deferred), stand.now);
+    }
+    assert_eq!((stand.pieces(), stand.progress(), stand.saver.is_idle()), (vec![], [4, 2, 2], false));
+    stand.batch(1);
+    assert_eq!((stand.pieces(), stand.progress()), (vec![2], [5, 2, 2]));
+    stand.ack(3);
+    assert_eq!((stand.progress(), stand.saver.is_idle()), ([5, 5, 5], true));
 }
 
 #[test]
@@ -252,7 +269,7 @@ fn repeats_on_a_link_back_off_until_it_is_replaced() {
     let mut window = ReplicaSendWindow::new(0, start);
     window.handle_batch(
         1,
-        BatchChangesForKeeper { bytes: Vec::new(), is_filled: true, is_passing: false },
+        BatchChangesForKeeper { bytes: Some(Vec::new()), is_filled: true, is_passing: false },
         start,
     );
     let sends = |second: &u64| {

@@ -10,14 +10,15 @@ use super::disk::{DiskJobResult, DiskWriter};
 use super::{KEEPER_SEARCH_EVERY, PersistenceRequest};
 use crate::broker::{
     AfterSaveActions, Broker, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters,
-    append_body_blocks_for_keeper, encode_changes_for_keeper,
+    append_body_blocks_for_keeper, as_delivery_progress, encode_changes_for_keeper,
 };
 use crate::cluster::activity::{PeriodicWorkWatch, report_missed_wakeup};
 use crate::cluster::observe::LongWorkKind;
 use crate::cluster::replicas::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use crate::cluster::{Cluster, wakeups};
 use crate::custody::saver::{
-    BatchChangesForKeeper, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState, SaveTracker,
+    BatchChangesForKeeper, DeferredChanges, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState,
+    SaveTracker,
 };
 use crate::machine::clock::InstantWallConverter;
 use crate::machine::{clock, spawn};
@@ -37,6 +38,7 @@ pub(super) struct PersistenceDriver {
     disk: Option<DiskWriter>,
     /// The replica on the keeper, with the older state that it has still to get.
     replica: Option<(ReplicaTarget, ReplicaFullSync)>,
+    deferred: DeferredChanges,
     /// The part of the changes that the keeper gets.
     scope: ReplicaScope,
     /// Whether the keeper gets nothing more.
@@ -75,6 +77,7 @@ impl PersistenceDriver {
             saver: SaveTracker::new(disk.is_some()),
             disk,
             replica: None,
+            deferred: DeferredChanges::default(),
             scope,
             has_ended: false,
             shown: (None, None),
@@ -158,7 +161,7 @@ impl PersistenceDriver {
             && (gate.take_save_request()
                 || self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::wants_batch));
         if is_tick || is_wanted {
-            self.save().await;
+            self.save(is_wanted).await;
         }
         if is_tick {
             (self.tick_at, self.is_asleep) = (wakeups::next_aligned_tick(now, IDLE_SAVE_EVERY), true);
@@ -194,11 +197,11 @@ impl PersistenceDriver {
     /// Collects a batch with all new messages.
     async fn save_all(&mut self) {
         self.broker.storage.gate.request_message_save();
-        self.save().await;
+        self.save(true).await;
     }
 
-    /// Collects a batch.
-    async fn save(&mut self) {
+    /// Collects a batch. `is_wanted` says that it was asked for.
+    async fn save(&mut self, is_wanted: bool) {
         let (before, clocks) = (self.clocks, InstantWallConverter::read());
         self.clocks = clocks;
         let step = Duration::from_millis(before.to_future_wall_ms(clocks.now).abs_diff(clocks.wall_ms));
@@ -229,7 +232,7 @@ impl PersistenceDriver {
         let full_sync =
             self.replica.as_mut().filter(|_| with_full_sync).map_or(&mut nothing, |(_, full_sync)| full_sync);
         let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
-        self.handle_batch(changes, saving);
+        self.handle_batch(changes, saving, is_wanted);
     }
 
     /// Writes the whole state to the disk again, and begins the replica anew.
@@ -244,20 +247,25 @@ impl PersistenceDriver {
             let mut changes = StoreChanges::default();
             let saving = self.broker.storage.take_unsaved(full_sync, &mut changes);
             rest.take_if(|it| it.is_complete());
-            self.handle_batch(changes, saving);
+            self.handle_batch(changes, saving, true);
         }
     }
 
-    fn handle_batch(&mut self, changes: StoreChanges, saving: CollectedSaveBatch) {
+    fn handle_batch(&mut self, changes: StoreChanges, saving: CollectedSaveBatch, is_wanted: bool) {
+        let is_deferred = !is_wanted && !saving.is_urgent_for_keeper() && self.defer(&changes, clock::now());
         let CollectedSaveBatch { number, origins, waiting, stored, mut passed_on, is_passing, blocks } =
             saving;
         let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
-            let (mut bytes, has_sessions) =
-                (encode_changes_for_keeper(&changes, self.scope), self.scope == ReplicaScope::Sessions);
-            if has_sessions {
-                bytes.append(&mut passed_on);
-                append_body_blocks_for_keeper(&mut bytes, &blocks);
-            }
+            let has_sessions = self.scope == ReplicaScope::Sessions;
+            let bytes = (!is_deferred).then(|| {
+                let mut bytes = encode_changes_for_keeper(&changes, self.scope);
+                bytes.splice(..0, encode_changes_for_keeper(&self.deferred.take(), self.scope));
+                if has_sessions {
+                    bytes.append(&mut passed_on);
+                    append_body_blocks_for_keeper(&mut bytes, &blocks);
+                }
+                bytes
+            });
             BatchChangesForKeeper {
                 bytes,
                 is_filled: full_sync.is_complete(),
@@ -276,6 +284,13 @@ impl PersistenceDriver {
         self.origins.push(number, origins);
         self.waiting.push(number, waiting);
         self.stored.push(number, stored);
+    }
+
+    /// Keeps the changes for a later batch if the keeper can do without them. Returns whether any changes are kept.
+    fn defer(&mut self, changes: &StoreChanges, now: Instant) -> bool {
+        self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::may_defer)
+            && self.deferred.has_time(now)
+            && as_delivery_progress(changes).is_some_and(|progress| self.deferred.add(progress, now))
     }
 
     fn request_sync(&mut self) {
@@ -390,7 +405,7 @@ impl PersistenceDriver {
 
     /// Ends the replica. Clients do not wait for it any more.
     fn end_current_replica(&mut self) {
-        (self.replica, self.saver.replica) = (None, None);
+        (self.replica, self.saver.replica, self.deferred) = Default::default();
         self.report_disk_and_keeper_state();
     }
 

@@ -89,6 +89,23 @@ pub(super) fn touches_replicated_table(changes: &StoreChanges) -> bool {
     TABLES_REPLICATED_TO_KEEPER.iter().any(|table| changes.has(*table))
 }
 
+/// Returns the changes for the keeper, if they only say that messages are delivered. Without them, a failover repeats these
+/// messages, and loses nothing.
+pub fn as_delivery_progress(changes: &StoreChanges) -> Option<StoreChanges> {
+    let mut progress = StoreChanges::default();
+    for (table, key, value) in changes.iter() {
+        match (table, value) {
+            _ if table == HELD_REPLICAS_TABLE || !TABLES_REPLICATED_TO_KEEPER.contains(&table) => {}
+            (SESSION_DELIVERY_PROGRESS_TABLE | STREAM_POSITIONS_TABLE | LAST_SAVED_BATCH_TABLE, _)
+            | (SESSION_QUEUE_ENTRIES_TABLE | SESSION_MESSAGES_TABLE | PENDING_FORWARDS_TABLE, None) => {
+                progress.set(table, key, value.map(Vec::from))
+            }
+            _ => return None,
+        }
+    }
+    Some(progress)
+}
+
 /// Encodes the changes within `scope` for the keeper. Changes of the replicas that this node holds are left out.
 pub fn encode_changes_for_keeper(changes: &StoreChanges, scope: ReplicaScope) -> Vec<u8> {
     let mut bytes = Vec::new();

@@ -9,6 +9,7 @@ use super::paging::FORWARD_RELEASE_TIMEOUT;
 use crate::backlog::MessageRun;
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::log::{Forward, ForwardLog, SavedForward};
+use crate::custody::saver::REPLICA_DEFERRAL_MAX;
 
 impl ForwardStream {
     /// Calls `save` for each forward that has changed since the last call: with the forward to write it, or with `None`
@@ -58,6 +59,7 @@ impl ForwardStream {
         // The destination's replica may only be waiting for its turn. Replicating the forwards from here, too, would slow it
         // down further.
         let patience = FORWARD_RELEASE_TIMEOUT
+            + REPLICA_DEFERRAL_MAX * u32::from(self.delay().may_have_low_bandwidth())
             + 60 * self.delay().stall
             + 8 * self.delay().total() * u32::from(!self.pace.is_far);
         let oldest = self.unsaved_accepted().next().map(|forward| forward.since);
