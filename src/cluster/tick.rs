@@ -217,7 +217,9 @@ impl TickDriver {
 impl Cluster {
     fn tick_forward_streams(&self, now: Instant) {
         for peer in self.context.peers.all() {
-            peer.handle_round(now, self.context.config.puback_timeout);
+            // Behind a slow keeper, publishers would wait as long, and each message would cross the network twice.
+            let is_bypassed = peer.lags(now) && self.replicas.has_keeper_on_lan();
+            peer.handle_round(now, self.context.config.puback_timeout, is_bypassed);
             self.context.counters.late_lost.inc_by(peer.stream().take_dropped_accepted());
         }
         if self.streams.unsaved_forwards() > 0 {

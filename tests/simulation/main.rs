@@ -39,6 +39,7 @@ mod edges;
 mod endings;
 mod features;
 mod fleet;
+mod habits;
 mod histories;
 mod history;
 mod holdings;

@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use rumormq::admin::view::{ClusterView, MemberState};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::SubscriptionOptions;
-use rumormq::codec::packet::{PacketId, Properties, ProtocolVersion, Publish, QoS, Unsubscribe};
+use rumormq::codec::packet::{PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, Unsubscribe};
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;
 use tokio::sync::mpsc;
@@ -283,6 +283,23 @@ impl Client {
     pub fn send(&self, topic: &str, payload: &str) {
         let order = Order::Publish { topic: topic.to_owned(), payload: payload.to_owned(), retain: false };
         assert!(self.orders.send(order).is_ok(), "the client is disconnected");
+    }
+
+    /// Like [`Client::send`], with a Message Expiry Interval.
+    pub fn send_expiring(&self, topic: &'static str, payload: &'static str, secs: u32) {
+        let properties =
+            PropertySet { message_expiry_interval_secs: Some(secs), ..PropertySet::EMPTY }.into();
+        let publish =
+            Publish { properties, ..mqtt::publish(topic, payload, QoS::AtLeastOnce, PacketId::MIN) };
+        assert!(
+            self.orders.send(Order::Send(Packet::Publish(publish))).is_ok(),
+            "the client is disconnected"
+        );
+    }
+
+    /// Returns the number of the client's CONNACKs, SUBACKs, UNSUBACKs and PUBACKs.
+    pub fn answers(&self) -> usize {
+        self.seen.lock().answers
     }
 
     /// Returns the number of messages that wait for [`Script::payloads`].

@@ -42,7 +42,7 @@ impl ForwardStreams {
         let newcomers =
             destinations.iter().any(is_own).then(|| self.context.peers.newcomers.add_to(&mut destinations));
         for (at, (peer, shares)) in destinations.into_iter().enumerate() {
-            waits_for_storage |= !peer.was_just_reachable() || !peer.is_awaited();
+            waits_for_storage |= !peer.was_just_reachable() || !peer.holds_publishers();
             peer.forward(
                 publication,
                 message.clone(),

@@ -73,6 +73,8 @@ pub struct Peer {
     is_near: AtomicBool,
     /// Whether publishers wait for the peer's acknowledgement even if the peer is in another site.
     is_awaited_afar: bool,
+    /// Whether publishers wait for storage instead, because the peer [lags](Peer::lags).
+    is_bypassed: AtomicBool,
     activity: Arc<PeriodicWorkSignal>,
     /// Notified when frames of the peer were handled, when its queue was taken, and when it comes or goes.
     pub(in crate::cluster) progress: AsyncCondvar,
@@ -139,6 +141,7 @@ impl Peer {
             is_far: AtomicBool::new(false),
             is_near: AtomicBool::new(false),
             is_awaited_afar: wait_for == WaitFor::Cluster,
+            is_bypassed: AtomicBool::new(false),
             activity,
             progress: AsyncCondvar::default(),
             state: Mutex::new(state),
@@ -237,7 +240,7 @@ impl Peer {
         let reachable = state.is_reachable();
         state.stream.push(publication, message, shares, receipt, now);
         self.activity.note();
-        if !reachable || !self.is_awaited() {
+        if !reachable || !self.holds_publishers() {
             state.stream.unblock_last_publisher(done);
         }
         // While the peer is reachable, publishers are slowed down before messages for it are dropped.
@@ -403,9 +406,16 @@ impl Peer {
     /// backlog: the messages in the buffer are safe on this node. If the buffer of a live peer is full, they do wait
     /// longer, because this keeps the buffer bounded. Messages for peers that cannot be reached are dropped after
     /// [`ForwardLimits::age`].
-    pub fn handle_round(&self, now: Instant, patience: Duration) {
+    ///
+    /// With `is_bypassed`, publishers wait only for storage until the next round, unless the buffer is full.
+    pub fn handle_round(&self, now: Instant, patience: Duration, is_bypassed: bool) {
         let mut done = Vec::new();
         let mut state = self.state.lock();
+        let is_bypassed = is_bypassed && !state.stream.is_full();
+        self.is_bypassed.store(is_bypassed, Ordering::Relaxed);
+        if is_bypassed {
+            state.stream.confirm_overdue_receipts(now, Duration::ZERO, &mut done);
+        }
         let patience = patience + 2 * state.stream.delay().total();
         state.letters.expire(now);
         if state.routed.is_some() {

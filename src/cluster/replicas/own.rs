@@ -181,6 +181,15 @@ impl Replicas {
         keeper.is_some_and(|keeper| self.context.is_far(&keeper.name))
     }
 
+    /// Returns whether a keeper on this node's LAN has the complete replica of its sessions.
+    pub fn has_keeper_on_lan(&self) -> bool {
+        let keeper = {
+            let own = self.own.lock();
+            own.keeper.clone().filter(|_| own.is_whole && own.scope == Some(ReplicaScope::Sessions))
+        };
+        keeper.and_then(|it| self.context.peer(&it.name)).is_some_and(|it| it.is_on_lan())
+    }
+
     /// Returns whether the keeper has still to fetch a block of the replica.
     pub fn keeper_lacks_blocks(&self) -> bool {
         self.own.lock().lacks_blocks
@@ -281,6 +290,12 @@ impl Replicas {
         };
         if self.context.config.zone.is_some() && able.iter().any(is_apart) {
             able.retain(is_apart);
+        }
+        // Publishers wait for the keeper, so one that lags gives way to a node on the LAN.
+        let peer = |it: &IncarnationId| self.context.peer(&it.name);
+        let is_on_lan = |it: &DrainTarget| peer(&it.incarnation_id).is_some_and(|it| it.is_on_lan());
+        if present.as_ref().and_then(peer).is_some_and(|it| it.lags(now)) && able.iter().any(is_on_lan) {
+            able.retain(is_on_lan);
         }
         if working.is_some_and(|keeper| able.is_empty() || able.iter().any(|it| it.incarnation_id == *keeper))
         {

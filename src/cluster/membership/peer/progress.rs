@@ -1,12 +1,15 @@
-//! Says whether the forwards to a peer advance.
+//! Says whether the forwards to a peer advance, and whether they keep up.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use super::Peer;
+use crate::cluster::network::link_state::FAST;
 
 /// A stream advances while acknowledgements come within this time.
 const STREAM_PROGRESS_ACK_TIMEOUT: Duration = Duration::from_secs(30);
+/// A slow peer lags if a forward has waited for it for this time and two round trips.
+const SLOW_PEER_LAGS_AFTER: Duration = Duration::from_millis(100);
 
 /// The reason why forwards to a live peer do not advance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,6 +34,31 @@ impl ForwardStallReason {
 }
 
 impl Peer {
+    /// Returns whether the peer has a link with the round trip of a LAN, and is reached over it.
+    pub fn is_on_lan(&self) -> bool {
+        let has_link = self.link().is_some() && self.destination_and_first_relay().is_none();
+        has_link && self.gauge.lock().round_trip() <= FAST
+    }
+
+    /// Returns whether forwards queue for the peer because its network is slow. A peer on a LAN does not lag: its processor is the
+    /// limit then, and storing its messages would only add work.
+    pub fn lags(&self, now: Instant) -> bool {
+        let (waited, delay) = {
+            let state = self.state.lock();
+            (state.stream.backlog(now).oldest, state.stream.delay())
+        };
+        waited >= SLOW_PEER_LAGS_AFTER + 2 * delay.round_trip
+            && self.is_reachable()
+            && !self.is_far()
+            && !self.is_on_lan()
+    }
+
+    /// Returns whether publishers wait for the peer's acknowledgements at present, if it can be reached.
+    #[inline]
+    pub fn holds_publishers(&self) -> bool {
+        self.is_awaited() && !self.is_bypassed.load(Ordering::Relaxed)
+    }
+
     /// Returns why forwards to the peer have got no acknowledgement for `patience` and some round trips, if that is so.
     pub fn forward_stall_reason(&self, patience: Duration, now: Instant) -> Option<ForwardStallReason> {
         let state = self.state.lock();
