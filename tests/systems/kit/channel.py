@@ -74,7 +74,7 @@ class Channel(Carrier):
         self.neighbours = [{macs[other]: other for other in topology.neighbours(number)} for number in range(len(taps))]
         self.counters = [multiprocessing.RawArray("q", len(COUNTERS)) for _ in taps]
         self.is_unplugged = multiprocessing.RawArray("b", len(taps))
-        self.is_lan = multiprocessing.RawValue("b")
+        self.is_lan, self.hosts_on_lan = multiprocessing.RawValue("b"), multiprocessing.RawValue("i")
         super().__init__(taps)
 
     def sent(self) -> list[Counter[str]]:
@@ -89,6 +89,10 @@ class Channel(Carrier):
         """Lifts the profile's rate, delay and loss, or ends that."""
         self.is_lan.value = is_lan
 
+    def share_lan(self, hosts: int) -> None:
+        """Lifts the profile's rate, delay and loss among the first hosts."""
+        self.hosts_on_lan.value = hosts
+
     def carry(self) -> None:
         end_with_parent()
         # This one process serves all nodes. With only a node's share of a busy machine, it would add seconds of delay.
@@ -102,7 +106,8 @@ class Channel(Carrier):
             for tap in select.select(self.taps, [], [], max(0, min(deadlines) - time.monotonic()) if deadlines else None)[0]:
                 sender = self.taps.index(tap)
                 for frame in self.read(sender):
-                    if self.is_lan.value:
+                    receiver = self.neighbours[sender].get(frame[:6], len(self.taps))
+                    if self.is_lan.value or max(sender, receiver) < self.hosts_on_lan.value:
                         for receiver in self.receivers(sender, frame, 0):
                             heapq.heappush(in_flight, (time.monotonic(), receiver, frame))
                     else:

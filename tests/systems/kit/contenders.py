@@ -129,6 +129,7 @@ class MosquittoStar(Contender):
             lines = ["user root", "listener 1883", "allow_anonymous true", "max_queued_messages 0", "set_tcp_nodelay true"]
             if number:
                 lines += ["connection hub", f"address {hub.address}", f"remote_clientid bridge-{number}", "topic plant/# out 1"]
+                lines += [f"topic reply/{number}/# in 1", "topic all/# both 1"]
             (file := self.directory / f"n{number}.conf").write_text("\n".join([*lines, ""]))
             self.spawn(number, "mosquitto", "-c", str(file))
             # A bridge that is refused waits for five seconds or more.

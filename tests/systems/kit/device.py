@@ -10,7 +10,7 @@ from kit.mqtt import DISCONNECT, connect_packet, packet, read_packet, text
 from kit.network import Host
 
 CONNACK, PUBLISH, PUBACK, PUBREC, PUBREL, PUBCOMP, SUBSCRIBE, SUBACK = 0x20, 0x30, 0x40, 0x50, 0x62, 0x70, 0x82, 0x90
-DUP = 0x08
+UNSUBSCRIBE, DUP = 0xA2, 0x08
 # Seconds after which a broker that does not answer or read counts as failed.
 PATIENCE = 30
 
@@ -58,14 +58,18 @@ class Device:
         if not self.subacks.acquire(timeout=PATIENCE):
             raise TimeoutError(f"{self.name} gets no SUBACK")
 
-    def publish(self, topic: str, number: int, qos: int, size: int = 200) -> None:
+    def unsubscribe(self, topic: str) -> None:
+        """Unsubscribes without waiting for the UNSUBACK."""
+        self.send(packet(UNSUBSCRIBE, b"\xff\xff" + text(topic)))
+
+    def publish(self, topic: str, number: int, qos: int, size: int = 200, retain: bool = False) -> None:
         """Publishes without waiting for the acknowledgement."""
         with self.lock:
             self.packet_id = self.packet_id % 65534 + 1
             body = text(topic) + (self.packet_id.to_bytes(2, "big") if qos else b"") + self.payload(number, size)
             if qos:
-                self.in_flight[self.packet_id] = number, packet(PUBLISH | DUP | qos << 1, body)
-            self.send(packet(PUBLISH | qos << 1, body))
+                self.in_flight[self.packet_id] = number, packet(PUBLISH | DUP | qos << 1 | retain, body)
+            self.send(packet(PUBLISH | qos << 1 | retain, body))
 
     def payload(self, number: int, size: int) -> bytes:
         return (b"%d" % number).ljust(size)
