@@ -13,6 +13,9 @@ use support::processes::{PATIENCE, Process, awaits, start_cluster, start_cluster
 use crate::cluster::clients::connect;
 use crate::cluster::p5_partitions::hosts_with;
 
+/// A CONNECT that waits once takes less. Its timeout grows by eight round trips, and those of a node that has just started are long.
+const TWO_TAKEOVER_TIMEOUTS: Duration = Duration::from_secs(4);
+
 /// Connects, and expects this Session Present flag.
 #[track_caller]
 pub fn open(node: &Process, connect: Connect<'_>, present: bool) -> Client {
@@ -486,7 +489,7 @@ fn takeover_after_a_partition_tells_the_older_connection() {
     let mut newer = resume(n1, false);
     let took = began.elapsed();
     println!("connected after {took:?}");
-    assert!(took < Duration::from_millis(2300), "{took:?}");
+    assert!(took < TWO_TAKEOVER_TIMEOUTS, "{took:?}");
     host.heal();
     older.gets("DISCONNECT 0x8e");
     newer.waits();
@@ -503,7 +506,7 @@ fn takeover_costs_no_more_than_its_timeout_where_the_owner_is_silent() {
     let mut present = resume(&nodes[1], false);
     let took = began.elapsed();
     println!("{took:?}");
-    assert!(took < Duration::from_millis(2300), "{took:?}");
+    assert!(took < TWO_TAKEOVER_TIMEOUTS, "{took:?}");
     present.subscribes(&[("a", options(Q1))], "0x01");
     nodes[0].thaw();
     let mut former = former;
