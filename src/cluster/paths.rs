@@ -69,8 +69,7 @@ impl PeerPaths {
     pub(super) fn review(&self, now: Instant) -> Option<Instant> {
         let (state, network) = (&mut *self.state.lock(), self.transport.conditions());
         let (mut own, mut links) = (LinkEntries::new(), BTreeMap::new());
-        for (link, entry) in self.context.peers.all().iter().filter_map(|peer| self.judge(peer, network, now))
-        {
+        for (link, entry) in self.context.peers.all().iter().filter_map(|peer| self.judge(peer, now)) {
             own.insert(link.origin, entry);
             links.insert(link.origin, link);
         }
@@ -144,6 +143,7 @@ impl PeerPaths {
                     id: link.id,
                     kind: MemberConnectionKind::Link,
                     is_relay,
+                    is_of_lan: link.is_of_lan(),
                     round_trip: Duration::ZERO,
                 },
             )
@@ -156,7 +156,13 @@ impl PeerPaths {
             };
             (
                 (*to).clone(),
-                MemberConnection { id: path.id, kind, is_relay: false, round_trip: path.delay.total() },
+                MemberConnection {
+                    id: path.id,
+                    kind,
+                    is_relay: false,
+                    is_of_lan: links.get(&origin_id_of(to)).is_some_and(|it| it.is_of_lan()),
+                    round_trip: path.delay.total(),
+                },
             )
         });
         let (ways, mut shared) = (Vec::from_iter(direct.chain(further)), self.ways.lock());
@@ -185,12 +191,7 @@ impl PeerPaths {
     }
 
     /// Measures the link to a peer. Returns the link and its entry for the replicated set of links, if there is one.
-    pub(super) fn judge(
-        &self,
-        peer: &Peer,
-        network: NetworkConditions,
-        now: Instant,
-    ) -> Option<(Arc<Link>, PublishedLinkQuality)> {
+    pub(super) fn judge(&self, peer: &Peer, now: Instant) -> Option<(Arc<Link>, PublishedLinkQuality)> {
         let Some(link) = peer.link() else {
             peer.gauge.lock().handle_reading(None, now);
             return None;
@@ -201,7 +202,7 @@ impl PeerPaths {
         if peer.gauge.lock().have_addresses_changed(moved) {
             link.test(now);
         }
-        let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
+        let network = self.transport.conditions_of_link(peer, &link);
         let reading = LinkMeasurements {
             is_busy: is_slow(network) && link.is_busy(Some(peer), network.is_thin, now),
             id: link.id,
@@ -214,6 +215,7 @@ impl PeerPaths {
             lan_confirmed: self
                 .transport
                 .lan_confirmed()
+                .filter(|_| !network.is_lan_doubtful)
                 .max((proof.answered <= proof.asked + FAST).then_some(proof.asked)),
             packets: &|| link.packets.read(),
             is_heard: silent_since.is_none() || self.transport.answers_since(&link.incarnation_id).is_some(),

@@ -62,6 +62,12 @@ impl<T> EmulatedIpChannel<T> {
         frame_bytes(len)
     }
 
+    /// Lets a packet arrive at once.
+    pub fn bypass(&mut self, now: Duration, content: T) {
+        self.transmitted += 1;
+        self.arriving.insert((now, self.transmitted), content);
+    }
+
     /// Returns the next packet that has arrived.
     pub fn poll(&mut self, now: Duration) -> Option<T> {
         self.transmit(now);

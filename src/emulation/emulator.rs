@@ -27,6 +27,8 @@ pub struct NetworkEmulator<D> {
     /// When each node behind NAT has last sent a datagram to each other node.
     mappings: BTreeMap<NodePair, Duration>,
     sent: BTreeMap<usize, EthernetBytes>,
+    /// The nodes that reach each other without the channel.
+    lan: BTreeSet<usize>,
 }
 
 /// The output of an [`NetworkEmulator`].
@@ -65,7 +67,7 @@ enum IpPayload<D> {
 impl<D> NetworkEmulator<D> {
     /// Creates an idle network.
     pub fn new(profile: NetworkProfile, seed: u64) -> NetworkEmulator<D> {
-        let (ends, timers, events, mappings, sent) = Default::default();
+        let (ends, timers, events, mappings, sent, lan) = Default::default();
         NetworkEmulator {
             channel: EmulatedIpChannel::new(profile, seed),
             ends,
@@ -73,6 +75,7 @@ impl<D> NetworkEmulator<D> {
             events,
             mappings,
             sent,
+            lan,
         }
     }
 
@@ -86,7 +89,12 @@ impl<D> NetworkEmulator<D> {
         self.channel.profile.loss_percent = percent;
     }
 
-    /// Returns the bytes that each node has sent since the last call.
+    /// Puts nodes on a LAN. Only their traffic with other nodes still takes the channel.
+    pub fn set_lan(&mut self, nodes: impl IntoIterator<Item = usize>) {
+        self.lan = nodes.into_iter().collect();
+    }
+
+    /// Returns the bytes that each node has sent on the channel since the last call.
     pub fn take_sent(&mut self) -> BTreeMap<usize, EthernetBytes> {
         std::mem::take(&mut self.sent)
     }
@@ -231,6 +239,9 @@ impl<D> NetworkEmulator<D> {
     }
 
     fn send(&mut self, now: Duration, nodes: NodePair, len: usize, payload: IpPayload<D>) {
+        if self.lan.contains(&nodes.0) && self.lan.contains(&nodes.1) {
+            return self.channel.bypass(now, (nodes, payload));
+        }
         let EthernetBytes { datagrams, streams } = self.sent.entry(nodes.0).or_default();
         let count = if matches!(payload, IpPayload::Datagram(_)) { datagrams } else { streams };
         *count += self.channel.send(now, nodes.0, len, (nodes, payload));

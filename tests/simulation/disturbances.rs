@@ -6,6 +6,8 @@
 //! | `leave_idle` | As `leave`, but the readings begin only two minutes later. |
 //! | `leave_again` | The cluster has come from the slow network to `lan`, and leaves again. |
 //! | `leave_lossy_lan` | As `leave`, from a LAN that loses 5 % of its packets, where links use QUIC. |
+//! | `leave_alone` | As `leave`, but all nodes except the last keep their LAN. |
+//! | `beside_lan` | The last node joins such a LAN over the slow network. |
 //! | `operator` | An operator runs `status` again and again. |
 //! | `fades` | The whole channel is dead for 1 to 4 s, every 10 to 20 s. |
 //! | `ferry` | The last node is in range for 20 s in every 2 minutes. |
@@ -52,6 +54,8 @@ struct Trial {
     offered: Vec<u64>,
     /// The nodes' own count of their bytes before the first of these seconds.
     counted_before: f64,
+    /// Whether some nodes share a LAN, so that they count more bytes than the channel has.
+    has_lan: bool,
     /// Each node that has shown a member as dead, with that member.
     deaths: BTreeSet<(HostId, String)>,
     findings: Vec<String>,
@@ -66,7 +70,7 @@ impl Trial {
     }
 
     fn of(script: Script, seed: u64, network: NetworkProfile) -> Trial {
-        let (readings, offered, counted_before, deaths, findings) = Default::default();
+        let (readings, offered, counted_before, has_lan, deaths, findings) = Default::default();
         Trial {
             script,
             network,
@@ -74,6 +78,7 @@ impl Trial {
             readings,
             offered,
             counted_before,
+            has_lan,
             deaths,
             findings,
             idle_max: IDLE_MAX,
@@ -217,7 +222,7 @@ impl Trial {
         );
         let counted = (self.counted() - self.counted_before) / self.offered.iter().sum::<u64>() as f64;
         self.judge(
-            (0.9..=1.1).contains(&counted),
+            (0.9..=1.1).contains(&counted) || self.has_lan && counted > 1.0,
             format!("the metrics count {:.0} % of the bytes", 100.0 * counted),
         );
 
@@ -277,6 +282,24 @@ fn leave_lossy_lan(seed: u64, network: NetworkProfile) -> Vec<String> {
     trial.script.nodes.world.run(MINUTE);
     trial.script.nodes.world.network().take_sent();
     trial.script.nodes.world.network().change_to(network);
+    trial.finish(usual_delay_max(network), None)
+}
+
+fn leave_alone(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let trial = Trial { has_lan: true, ..Trial::start(seed, named("lan"), network) };
+    trial.script.nodes.world.network().share_lan(1..network.nodes.into());
+    trial.leave_lan(3 * MINUTE).finish(usual_delay_max(network), None)
+}
+
+fn beside_lan(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let script = settled(seed, NetworkProfile { nodes: network.nodes - 1, ..named("lan") });
+    let mut trial = Trial { has_lan: true, ..Trial::of(script, seed, network) };
+    trial.script.nodes.world.network().share_lan(1..network.nodes.into());
+    trial.script.nodes.world.network().change_to(network);
+    trial.script.nodes.world.network().take_sent();
+    trial.script.nodes.start(network.nodes.into());
+    trial.run(60);
+    trial.begin_readings(3 * MINUTE);
     trial.finish(usual_delay_max(network), None)
 }
 
@@ -462,6 +485,18 @@ fn nodes_leave_a_lan_to_which_they_have_returned() {
 #[ignore = "slow"]
 fn nodes_leave_a_lan_that_loses_packets() {
     check_on_slow_network(leave_lossy_lan);
+}
+
+#[test]
+#[ignore = "slow"]
+fn one_node_leaves_a_lan() {
+    check_on_slow_network(leave_alone);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_node_joins_a_lan_over_a_slow_network() {
+    check_on_slow_network(beside_lan);
 }
 
 #[test]

@@ -298,6 +298,21 @@ fn a_silent_death_is_seen_within_five_seconds_at_30_percent_loss() {
     check_silent_death(lossy_lan(), 5_000);
 }
 
+/// With few members, most probes go to the dead one. The network must not seem to have become slow by that.
+#[test]
+#[ignore = "slow"]
+fn three_nodes_see_a_silent_death_within_five_seconds_at_30_percent_loss() {
+    if !run_if_isolated(|seed| {
+        let network = NetworkProfile { nodes: 3, ..lossy_lan() };
+        let (mut script, node) = (Script::on_network(seed, 3, network, MINUTE), 1 + seed as usize % 3);
+        script.nodes.world.run(3_000 + seed * 37 % 1000);
+        script.nodes.world.power_off(node);
+        check_seen_dead(&mut script, 5_000, |_| node..=node);
+    }) {
+        crate::search::run_seeds(1..=40);
+    }
+}
+
 #[test]
 #[ignore = "slow"]
 fn no_node_is_taken_for_dead_in_ten_minutes_of_30_percent_loss() {

@@ -231,7 +231,13 @@ pub(crate) fn fuzz_probes(mut data: &[u8]) {
         Some(MemberConnectionKind::Detour),
         Some(MemberConnectionKind::Path),
     ]) {
-        let way = kind.map(|kind| MemberConnection { id, kind, is_relay: false, round_trip: Duration::ZERO });
+        let way = kind.map(|kind| MemberConnection {
+            id,
+            kind,
+            is_relay: false,
+            is_of_lan: false,
+            round_trip: Duration::ZERO,
+        });
         detector.handle_member(MemberId::from_number(id), now);
         detector.handle_way(MemberId::from_number(id), way, now);
     }

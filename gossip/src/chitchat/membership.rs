@@ -246,6 +246,15 @@ impl Membership {
         self.shared.detector().handle_round_trip(took, now());
     }
 
+    /// Handles a round trip on the link to a member.
+    pub fn handle_member_round_trip(&self, member: &IncarnationId, took: Duration) {
+        let (member, mut detector) = (MemberId::of(member), self.shared.detector());
+        detector.handle_member_round_trip(member, took, now());
+        if detector.conditions_towards(member).is_lan_doubtful {
+            self.shared.wake.notify_one();
+        }
+    }
+
     /// Probes a member at once, because an answer on its link is late.
     pub fn doubt(&self, member: &IncarnationId) {
         self.shared.detector().handle_check_request(MemberId::of(member), now());
@@ -270,6 +279,11 @@ impl Membership {
     /// Returns the measured state of the network.
     pub fn conditions(&self) -> NetworkConditions {
         self.shared.detector().conditions()
+    }
+
+    /// Returns the state of the network on the way to a member. Beside a LAN, that may be a slow network.
+    pub fn conditions_towards(&self, member: &IncarnationId) -> NetworkConditions {
+        self.shared.detector().conditions_towards(MemberId::of(member))
     }
 }
 

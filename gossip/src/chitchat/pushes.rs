@@ -106,6 +106,7 @@ mod tests {
             id,
             kind: MemberConnectionKind::Link,
             is_relay: false,
+            is_of_lan: false,
             round_trip: Duration::ZERO,
         })
     }

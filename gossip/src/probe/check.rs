@@ -94,22 +94,25 @@ impl FailureDetector {
             false => self.meter.longest().unwrap_or_default(),
         };
         let on_path = member.way.map(|way| way.round_trip).unwrap_or_default();
+        let delay = self.conditions_of(member).delay;
         // A process that has stood still answers late once. That must not delay the next verdict for long.
         measured
-            .min(self.horizon / 18 + 8 * self.conditions().delay)
+            .min(self.horizon / 18 + 8 * delay)
             .max(member.round_trips.shortest().unwrap_or_default())
             .max(on_path)
-            .max(self.conditions().delay)
+            .max(delay)
     }
 
     /// Returns the time from the first unanswered probe to the verdict.
     pub(super) fn patience(&self, member: &ProbedMember) -> Duration {
-        let queue = self.conditions().unseen_queue();
+        let network = self.conditions_of(member);
         let is_unmeasured = self.meter.longest().is_none() && member.heard.is_none();
         // If other members are silent too, a slow channel may have faded. It then needs time to empty its queue.
         let may_fade = member.check.is_some_and(|check| check.probes < self.shared_probes);
+        // A new member's first answers wait behind its handshakes with all others.
+        let queues = if may_fade || network.is_member_new { 3 } else { 1 };
         self.horizon * 2 / 3
-            + if is_unmeasured { self.horizon } else { queue * if may_fade { 3 } else { 1 } }
+            + if is_unmeasured { self.horizon } else { network.unseen_queue() * queues }
             + 4 * self.probe_answer_timeout(member)
     }
 
@@ -151,10 +154,10 @@ impl FailureDetector {
         let (round_trip, even) =
             (self.probe_answer_timeout(member), self.patience(member) / PROBES_PER_LIVENESS_CHECK);
         // Without losses so far, a missing answer is more likely late than lost.
-        let is_clean = member.health.is_live() && self.conditions().loss == 0.0;
+        let network = self.conditions_of(member);
+        let is_clean = member.health.is_live() && network.loss == 0.0;
         // On a thin network, the member's answers may wait in its queue. The probes of all others would keep that full.
-        let even =
-            if is_clean && check.probes < 4 || self.conditions().is_thin { even * 8 / 3 } else { even };
+        let even = if is_clean && check.probes < 4 || network.is_thin { even * 8 / 3 } else { even };
         match check.probes {
             0 => check.probed,
             1 => check.probed + even.max(round_trip * 3 / 2),
@@ -255,6 +258,7 @@ impl FailureDetector {
         let member = self.members.get(&id)?;
         let (check, is_live, patience) = (member.check?, member.health.is_live(), self.patience(member));
         let (stage, _) = self.stage_due(member, &check).filter(|(_, at)| *at <= now)?;
+        let network = self.conditions_of(member);
         self.members.get_mut(&id)?.check.as_mut()?.stage = stage;
         match stage {
             LivenessCheckStage::Suspicion if is_live || check.witness.is_some() => {
@@ -266,7 +270,7 @@ impl FailureDetector {
             }
             LivenessCheckStage::Suspect if is_live => {
                 // A node that first hears of it with the verdict needs most of the patience again.
-                if !self.conditions().is_network_congested() {
+                if !network.is_network_congested() {
                     self.spread_suspicion(id, now);
                 }
                 self.set_health(id, MemberLiveness::Suspect, now);
@@ -311,7 +315,7 @@ impl FailureDetector {
     fn probe(&mut self, id: MemberId, now: Instant) -> Option<()> {
         let next_within =
             self.period() + self.horizon / 18 + 2 * self.probe_answer_timeout(self.members.get(&id)?);
-        let is_unanswered = self.is_unanswered();
+        let (is_unanswered, network) = (self.is_unanswered(), self.conditions_of(self.members.get(&id)?));
         let member = self.members.get_mut(&id)?;
         let mut check = member.check?;
         (check.probes, check.probed) = (check.probes + 1, now);
@@ -349,7 +353,7 @@ impl FailureDetector {
             self.send(ProbeFirstHop::Way(id), id, None, body.clone(), now);
         }
         if asks_others
-            && !self.conditions().is_network_congested()
+            && !network.is_network_congested()
             && let Some(via) = check.witness.or_else(|| self.some_neighbours(1, id, now).pop())
         {
             self.send(self.hop_to(via), id, Some(via), body.clone(), now);
@@ -369,7 +373,9 @@ impl FailureDetector {
             member.answers_since = None;
             self.events.push_back(DetectorEvent::Doubt(id));
         }
-        (member.misses, member.last_datagram) = (member.misses.saturating_add(1), stamp);
+        // The answers to two probes with one stamp look alike, so the second would count as a loss.
+        let is_further = std::mem::replace(&mut member.last_datagram, stamp) != stamp;
+        member.misses = member.misses.saturating_add(u32::from(is_further));
         self.send(ProbeFirstHop::Datagram(id), id, None, body, now);
     }
 }

@@ -66,12 +66,19 @@ pub struct NetworkConditions {
     pub is_shortest_doubtful: bool,
     /// Whether no member answers. The other values are then old, and the network may be too full for any answer.
     pub is_mute: bool,
+    /// Whether these are the conditions of a LAN, towards a member that has not shown yet that it is on the LAN.
+    pub is_member_new: bool,
 }
 
 impl NetworkConditions {
     /// Returns the round trip without queues.
     pub fn shortest(&self) -> Duration {
         self.delay.saturating_sub(self.queueing)
+    }
+
+    /// Returns whether answers are as quick as on a LAN, or were so until a doubt.
+    pub(super) fn is_lan(&self) -> bool {
+        self.shortest() < LAN_RTT_AND_IGNORED_DELAY.0
     }
 
     /// Returns whether the network is full, so that all traffic which can wait should.
@@ -88,6 +95,9 @@ impl NetworkConditions {
     pub fn unseen_queue(&self) -> Duration {
         let round_trip = if self.is_lan_doubtful { self.delay } else { self.shortest() };
         let (factor, most) = QUEUE_DELAY_SPIKE_ALLOWANCE;
+        if self.is_member_new {
+            return most;
+        }
         (factor * round_trip.saturating_sub(LAN_RTT_AND_IGNORED_DELAY.0)).min(most)
     }
 
@@ -238,21 +248,14 @@ impl NetworkConditionsMeter {
         self.recent.truncate(SUSTAINED_DELAY_SAMPLES - 1);
         let queueing = took.saturating_sub(shortest.or(self.all.least()).unwrap_or(took));
         self.recent.push_front((took, queueing));
-        (self.conditions.delay, self.conditions.queueing) =
-            self.recent.iter().copied().min().unwrap_or_default();
-        (self.conditions.measured, self.conditions.is_lan_doubtful) = (self.conditions.delay, false);
-        if self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0
-            && self.conditions.queueing < LAN_RTT_AND_IGNORED_DELAY.1
-        {
-            (self.conditions.delay, self.conditions.queueing) = (self.conditions.shortest(), Duration::ZERO);
-        }
+        self.take_recent_delay();
         self.measured = Some(now);
         let has_queue = self.conditions.is_network_congested()
             || is_sudden_queue
             || self.conditions.is_thin && self.conditions.queueing > CONGESTION_QUEUE_DELAY / 4;
         self.relapses = (self.relapses + u32::from(has_queue && !self.conditions.is_thin))
             .min(LOW_BANDWIDTH_BACKOFF_STEPS_MAX);
-        let thin_for = if self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0 {
+        let thin_for = if self.conditions.is_lan() {
             LOW_BANDWIDTH_HOLD_TIME
         } else {
             LOW_BANDWIDTH_HOLD_TIME * 4_u32.pow(self.relapses)
@@ -262,6 +265,23 @@ impl NetworkConditionsMeter {
         self.doubted.take_if(|at| took < LATE_FOR_LAN || now >= *at + LAN_DOUBT_LASTS);
         if let Some(at) = self.doubted {
             self.doubt_lan(took, at);
+        }
+    }
+
+    /// Sets the delay to that of the last answers, without any doubt.
+    fn take_recent_delay(&mut self) {
+        (self.conditions.delay, self.conditions.queueing) =
+            self.recent.iter().copied().min().unwrap_or_default();
+        (self.conditions.measured, self.conditions.is_lan_doubtful) = (self.conditions.delay, false);
+        if self.conditions.is_lan() && self.conditions.queueing < LAN_RTT_AND_IGNORED_DELAY.1 {
+            (self.conditions.delay, self.conditions.queueing) = (self.conditions.shortest(), Duration::ZERO);
+        }
+    }
+
+    /// Handles a sign that the network is still a LAN.
+    pub(super) fn end_doubt(&mut self) {
+        if self.doubted.take().is_some() {
+            self.take_recent_delay();
         }
     }
 
@@ -301,8 +321,7 @@ impl NetworkConditionsMeter {
 
     /// Handles a late answer on a link, while probes are unanswered. A full queue drops datagrams, but a link repeats its bytes.
     pub(super) fn handle_late_link_answer(&mut self, took: Duration, now: Instant) {
-        let is_clean_lan =
-            self.conditions.loss == 0.0 && self.conditions.shortest() < LAN_RTT_AND_IGNORED_DELAY.0;
+        let is_clean_lan = self.conditions.loss == 0.0 && self.conditions.is_lan();
         if is_clean_lan && self.lan_confirmed.is_some_and(|at| at + took < now) {
             self.doubt_lan(took, now);
         }
@@ -326,6 +345,11 @@ impl NetworkConditionsMeter {
             self.unanswered += (value - self.unanswered) / LOSS_ESTIMATE_WINDOW_PROBES;
         }
         self.conditions.loss = 1.0 - (1.0 - self.unanswered).sqrt();
+    }
+
+    /// Returns whether a round trip is far above the recent ones.
+    pub(super) fn is_unusual(&self, took: Duration) -> bool {
+        took >= UNUSUAL_ROUND_TRIP_FACTOR * self.mean.unwrap_or_default()
     }
 
     /// Forgets the losses of a former network.

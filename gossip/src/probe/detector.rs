@@ -5,27 +5,24 @@ use std::ops::Bound::{Excluded, Unbounded};
 use std::time::{Duration, Instant};
 
 use super::check::LivenessCheckStage;
-use super::conditions::{
-    LATE_FOR_LAN, LanVerdict, NetworkConditions, NetworkConditionsMeter, ROUND_TRIP_MAX,
-};
+use super::conditions::{LATE_FOR_LAN, NetworkConditionsMeter, ROUND_TRIP_MAX};
 use super::member::{
     MemberConnection, MemberConnectionKind, MemberLiveness, ProbedMember, UNANSWERED_DATAGRAMS_MAX,
 };
+use super::outlier::OUTLIER_ROUND_TRIP_MIN;
 use super::packet::{LivenessRumour, MemberId, ProbePacket, ProbePacketBody, StateHashes};
 
 /// The most relays that are probed regularly, besides the successor.
 const PROBED_RELAYS_MAX: usize = 3;
 /// If a timeout is handled this much too late, the process did not run. That time does not count against any member.
-const DETECTOR_STALL_THRESHOLD: Duration = Duration::from_millis(100);
+pub(super) const DETECTOR_STALL_THRESHOLD: Duration = Duration::from_millis(100);
 /// Members that are out of reach get one probe in each round, in turn. This long after the last change, they get one in so many.
 const UNREACHABLE_PROBE_SLOWDOWN: (Duration, u64) = (Duration::from_secs(60), 3);
 /// A member without a way is out of direct reach after this many unanswered datagrams. Its own neighbours watch it then, and this
 /// node checks it only after this time without a sign of life.
-const OUT_OF_DIRECT_REACH_THRESHOLDS: (u32, Duration) = (24, Duration::from_secs(60));
+pub(super) const OUT_OF_DIRECT_REACH_THRESHOLDS: (u32, Duration) = (24, Duration::from_secs(60));
 /// On a fast network, the first rounds follow each other quickly. The first answers come from nodes that are busy with their start.
 const FAST_STARTUP_PROBE_ROUNDS: u64 = 8;
-/// The network is [mute](NetworkConditions::is_mute) after so many probes without any answer.
-const MUTE_NETWORK_PROBES: u32 = 6;
 /// More lost probes in a row are an outage, and say nothing about the loss.
 const LOST_PROBES_BEFORE_OUTAGE: u32 = 8;
 
@@ -54,7 +51,7 @@ pub struct FailureDetector {
     pub(super) rumours: BTreeMap<MemberId, LivenessRumour>,
     pub(super) events: VecDeque<DetectorEvent>,
     outbox: VecDeque<(ProbeFirstHop, ProbePacket)>,
-    started: Instant,
+    pub(super) started: Instant,
     rounds: u64,
     next_round: Instant,
     next_rumours: Instant,
@@ -68,7 +65,7 @@ pub struct FailureDetector {
     ran: Instant,
     due: Option<Instant>,
     /// The end of the last pause.
-    resumed: Instant,
+    pub(super) resumed: Instant,
 }
 
 /// The first step of a packet.
@@ -160,6 +157,7 @@ impl FailureDetector {
             return;
         }
         self.changed = now;
+        member.outlier.handle_way(now);
         match way.map(|way| way.kind) {
             Some(MemberConnectionKind::Link) => {
                 let is_new = member.last_datagram == 0;
@@ -226,8 +224,8 @@ impl FailureDetector {
             return;
         }
         let is_fresh = self.handle_sign_of_life(from, sent, epoch, now);
-        if is_fresh && is_datagram && via.is_none() {
-            self.check_transit(from, &packet, now);
+        if is_datagram && via.is_none() {
+            self.check_transit(from, &packet, is_fresh, now);
         }
         match packet.body {
             ProbePacketBody::Probe { next_within, suspected } => {
@@ -254,25 +252,6 @@ impl FailureDetector {
             ProbePacketBody::Living(living) => self.handle_live_member_list(from, &living, now),
         }
         self.give_verdicts(now);
-    }
-
-    /// Handles the delay of a datagram. While answers are missing, it shows whether the network is still a LAN.
-    fn check_transit(&mut self, id: MemberId, packet: &ProbePacket, now: Instant) -> Option<()> {
-        let (arrived, is_timed) = (self.stamp(now), now > self.resumed + DETECTOR_STALL_THRESHOLD);
-        let member = self.members.get_mut(&id)?;
-        if let ProbePacketBody::Answer { echo, .. } = packet.body
-            && Duration::from_millis(arrived.saturating_sub(echo)) < LATE_FOR_LAN
-        {
-            member.transit.handle_prompt_answer(packet.sent, arrived);
-        }
-        let late = member.transit.handle_datagram(packet.sent, arrived)?;
-        (member.round_trips.is_of_lan() && is_timed).then_some(())?;
-        if 2 * late < LATE_FOR_LAN {
-            self.answered = now;
-        } else if late >= LATE_FOR_LAN && self.probes_since_answer > 1 && self.is_unanswered() {
-            self.meter.doubt_lan(2 * late, now);
-        }
-        Some(())
     }
 
     /// Handles a packet as a sign of life. Returns whether it is newer than all others of its sender.
@@ -307,7 +286,7 @@ impl FailureDetector {
         let took = Duration::from_millis(stamp.checked_sub(echo)?).min(ROUND_TRIP_MAX);
         let is_timed = echo >= self.stamp(self.resumed);
         let ends_check = self.members.get(&id)?.check.is_some_and(|check| echo >= self.stamp(check.opened));
-        let was_on_lan = self.meter.may_be_on_lan();
+        let (was_on_lan, network) = (self.meter.may_be_on_lan(), self.conditions());
         let (member, mut is_sample) = (self.members.get_mut(&id)?, false);
         if is_datagram == Some(true) {
             // An answer that is too late for the verdict still shows the queue. A replayed one does not.
@@ -317,6 +296,11 @@ impl FailureDetector {
                 member.resumed = stamp;
             }
             if is_timed && echo >= member.resumed {
+                let was_on_lan = member.outlier.conditions(network).is_lan();
+                member.outlier.handle_answer(took, self.meter.is_unusual(took), now);
+                if member.outlier.conditions(network).is_lan() != was_on_lan {
+                    self.events.push_back(DetectorEvent::Doubt(id));
+                }
                 member.round_trips.handle_answer(took);
                 self.meter.handle_answer(took, member.round_trips.shortest(), now);
                 is_sample = true;
@@ -330,6 +314,11 @@ impl FailureDetector {
             if self.meter.conditions.is_lan_doubtful {
                 self.meter.handle_link_answer(took, now);
             }
+        }
+        // An answer on a link may have waited for retransmissions. A late one counts only if the member has no UDP.
+        let lacks_udp = is_timed && member.last_echo == 0 && member.misses > 2 * LOST_PROBES_BEFORE_OUTAGE;
+        if is_datagram == Some(false) && (took < LATE_FOR_LAN || lacks_udp) {
+            member.outlier.handle_answer(took, false, now);
         }
         if is_sample || took < LATE_FOR_LAN {
             (self.answered, self.probes_since_answer) = (now, 0);
@@ -359,71 +348,16 @@ impl FailureDetector {
         Some(())
     }
 
-    /// Finds the members that are on the LAN, too. Only their answers will show when it ends.
-    fn handle_arrival_on_lan(&mut self, now: Instant) {
-        self.meter.forget_losses();
-        self.members.values_mut().filter(|it| it.is_neighbour()).for_each(|it| it.misses = 0);
-        let others = self.members.iter().filter(|(_, it)| it.is_neighbour() && !it.round_trips.is_of_lan());
-        for id in Vec::from_iter(others.map(|(id, _)| *id)) {
-            self.probe_directly(id, ProbePacketBody::Probe { next_within: 0, suspected: None }, now);
-        }
-    }
-
-    /// Handles a member's round trip. If it is late for their LAN, the next member shows whether the whole network has changed.
-    fn check_lan(&mut self, id: MemberId, took: Duration, now: Instant) -> Option<()> {
-        let is_on_lan = |it: &ProbedMember| it.round_trips.is_of_lan();
-        self.members.get(&id).filter(|it| is_on_lan(it))?;
-        match self.meter.check_lan(took, now) {
-            LanVerdict::Present => {}
-            LanVerdict::Doubtful => {
-                let (&next, _) = self.ring_after(id).find(|(_, it)| it.is_neighbour() && is_on_lan(it))?;
-                self.handle_check_request(next, now);
-            }
-            LanVerdict::Left => self
-                .members
-                .values_mut()
-                .filter(|it| is_on_lan(it))
-                .for_each(|it| it.round_trips = Default::default()),
-        }
-        Some(())
-    }
-
-    /// Handles a round trip that the application has measured on a link. It counts only while no datagram comes back: at the
-    /// start, without UDP, on a network that drops most packets, and just after the end of a LAN. One that is in time for a LAN
-    /// always ends a doubt about it.
-    pub fn handle_round_trip(&mut self, took: Duration, now: Instant) {
-        let is_timed = self.meter.measured.is_none() || now >= self.resumed + took;
-        if is_timed {
-            self.end_muteness(took, now);
-        }
-        let ends_doubt = self.conditions().is_lan_doubtful && took < LATE_FOR_LAN;
-        if ends_doubt || is_timed && self.meter.measured.is_none_or(|at| now >= at + took.max(self.horizon)) {
-            self.meter.handle_link_answer(took.min(ROUND_TRIP_MAX), now);
-        }
-        let is_probed = |it: &ProbedMember| {
-            it.health.is_live() && (1..OUT_OF_DIRECT_REACH_THRESHOLDS.0).contains(&it.misses)
-        };
-        if is_timed && took >= LATE_FOR_LAN && self.members.values().any(is_probed) {
-            self.meter.handle_late_link_answer(took, now);
-        }
-    }
-
-    /// Handles an answer on a link. If it is the first for long and late, the network has probably dropped the datagrams.
-    fn end_muteness(&mut self, took: Duration, now: Instant) {
-        if self.conditions().is_mute && took >= LATE_FOR_LAN && self.meter.may_be_on_lan() {
-            self.meter.doubt_lan(took, now);
-        }
-        self.probes_since_answer = 0;
-    }
-
     /// Does the work that is due.
     pub fn handle_timeout(&mut self, now: Instant) {
         self.account_for_process_stall(now);
         if now >= self.next_round {
             self.begin_round(now);
         }
+        let rechecks = self.rechecks_outliers();
         for member in self.members.values_mut() {
-            if member.expected.take_if(|at| *at <= now).is_some() {
+            let is_recheck = rechecks && member.is_neighbour() && member.outlier.poll_recheck(now);
+            if member.expected.take_if(|at| *at <= now).is_some() || is_recheck {
                 member.begin_check(now);
             }
         }
@@ -451,10 +385,12 @@ impl FailureDetector {
         }
     }
 
-    /// Probes the next member that is dead or no neighbour, to notice the end of a partition.
+    /// Probes the next member that is dead or no neighbour, to notice the end of a partition. After a LAN, each of its members
+    /// gets a probe, too. Its delay tells those that have stayed there that this node has not.
     fn probe_next_unreachable(&mut self, now: Instant) {
+        let has_left_lan = self.conditions().shortest() >= OUTLIER_ROUND_TRIP_MIN;
         let is_wanted = |it: &ProbedMember| {
-            !it.is_neighbour()
+            (!it.is_neighbour() || has_left_lan && it.outlier.was_last_on_lan())
                 && it.check.is_none()
                 && (!it.is_superseded || it.has_connection_of_kind(MemberConnectionKind::Link))
         };
@@ -486,8 +422,10 @@ impl FailureDetector {
 
     /// Returns when to call [`handle_timeout`](FailureDetector::handle_timeout). A detector without members has no timeout.
     pub fn poll_timeout(&mut self) -> Option<Instant> {
+        let rechecks = self.rechecks_outliers();
         let of_member = |it: &ProbedMember| {
-            [self.check_due(it), it.expected].into_iter().flatten().fold(self.next_round, Ord::min)
+            let recheck = it.outlier.recheck.filter(|_| rechecks && it.is_neighbour());
+            [self.check_due(it), it.expected, recheck].into_iter().flatten().fold(self.next_round, Ord::min)
         };
         let rumours = (!self.rumours.is_empty()).then_some(self.next_rumours);
         self.due = self.members.values().map(of_member).chain(rumours).min();
@@ -524,18 +462,6 @@ impl FailureDetector {
         self.members.values().any(|it| {
             it.health.is_live() && it.check.is_some_and(|it| it.stage >= LivenessCheckStage::RollCall)
         })
-    }
-
-    /// Returns the measured state of the network.
-    pub fn conditions(&self) -> NetworkConditions {
-        // A node that has never had an answer may be behind a firewall that drops datagrams.
-        let is_mute = self.probes_since_answer >= MUTE_NETWORK_PROBES && self.answered > self.started;
-        NetworkConditions { is_mute, ..self.meter.conditions }
-    }
-
-    /// Returns when the last probe was sent whose answer was in time for a LAN.
-    pub fn lan_confirmed(&self) -> Option<Instant> {
-        self.meter.lan_confirmed
     }
 
     /// Returns the time between two regular probes.

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use super::check::LivenessCheck;
 use super::conditions::ProbeRoundTrips;
+use super::outlier::OutlierMeter;
 use super::transit::TransitBaseline;
 
 /// After this many unanswered datagrams in a row, a member does not count as reached by datagrams.
@@ -32,6 +33,8 @@ pub struct MemberConnection {
     pub kind: MemberConnectionKind,
     /// Whether other members are reached through this one. It is then probed regularly.
     pub is_relay: bool,
+    /// Whether a link to the member has had an answer as quickly as on a LAN.
+    pub is_of_lan: bool,
     /// The time that a question and its answer take on a path. Zero for a link.
     pub round_trip: Duration,
 }
@@ -74,6 +77,7 @@ pub(super) struct ProbedMember {
     /// The time stamp of the member's last death. Only the answer to a later probe revives the member.
     pub died: u64,
     pub round_trips: ProbeRoundTrips,
+    pub outlier: OutlierMeter,
     pub transit: TransitBaseline,
     /// When this node last spread a suspicion of the present epoch.
     pub accused: Option<Instant>,
@@ -97,6 +101,17 @@ impl ProbedMember {
     pub fn is_neighbour(&self) -> bool {
         self.health.is_live()
             && (self.has_connection_of_kind(MemberConnectionKind::Link) || self.answers_since.is_some())
+    }
+
+    /// Returns whether it seems to run, and its first answer is still expected.
+    pub fn is_new(&self) -> bool {
+        self.outlier.is_unmeasured()
+            && !self.way.is_some_and(|way| way.is_of_lan)
+            && match self.health {
+                MemberLiveness::Unknown => self.outlier.recheck.is_some(),
+                MemberLiveness::Dead => false,
+                _ => !self.has_connection_of_kind(MemberConnectionKind::Path),
+            }
     }
 
     /// Returns whether a message for it should take its way, and not a datagram.

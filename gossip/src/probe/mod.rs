@@ -24,7 +24,9 @@
 mod check;
 mod conditions;
 mod detector;
+mod measuring;
 mod member;
+mod outlier;
 mod packet;
 mod rumours;
 #[cfg(test)]

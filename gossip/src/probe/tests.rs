@@ -243,6 +243,7 @@ fn a_doubt_from_an_outage_ends_with_the_first_sign_of_the_lan() {
         id,
         kind: MemberConnectionKind::Link,
         is_relay: false,
+        is_of_lan: false,
         round_trip: Duration::ZERO,
     };
     for (sign, within) in [("a new link", 10), ("a prompt ping", 0), ("a regular probe", 2000)] {
@@ -305,6 +306,47 @@ fn a_node_that_comes_to_a_lan_forgets_the_losses_and_finds_all_members_there() {
         assert_eq!(node.conditions().loss, 0.0);
         assert!(node.members.values().all(|it| it.round_trips.is_of_lan() || !it.is_neighbour()));
     }
+}
+
+#[test]
+fn a_member_that_leaves_the_lan_alone_is_checked_as_on_its_own_network() {
+    for seed in SEEDS {
+        let mut network = Network::settled(8, seed);
+        let (slow, ids) = (network.ids[0], network.ids.clone());
+        network.slow_node = Some((0, Duration::from_millis(25)));
+        // The links of the others notice a late answer, and ask for a probe.
+        for node in 1..8 {
+            network.nodes[node].handle_check_request(slow, network.now);
+            network.carry_out(node, None);
+        }
+        network.run(5000);
+        for (node, other) in network.nodes[1..].iter().zip(ids[1..].iter().rev()) {
+            assert!(!node.conditions_towards(slow).is_lan() && node.conditions_towards(*other).is_lan());
+        }
+        network.cut_where(|one, _| one == 0);
+        network.run(3000);
+        network.cut.clear();
+        network.run(10_000);
+        assert_eq!(network.deaths, []);
+        network.slow_node = None;
+        network.run(20_000);
+        assert!(network.nodes.iter().all(|it| !it.conditions_towards(slow).is_thin));
+    }
+}
+
+#[test]
+fn a_doubt_from_a_link_is_put_to_a_member_that_is_not_checked() {
+    let mut network = Network::settled(3, 1);
+    network.cut_where(|one, _| one == 1);
+    network.nodes[0].handle_check_request(network.ids[1], network.now);
+    network.carry_out(0, None);
+    network.run(200);
+    network.nodes[0].meter.lan_confirmed = Some(network.now - Duration::from_secs(1));
+    network.nodes[0].handle_round_trip(Duration::from_millis(300), network.now);
+    assert!(network.nodes[0].conditions().is_lan_doubtful);
+    network.carry_out(0, None);
+    network.run(5);
+    assert!(!network.nodes[0].conditions().is_lan_doubtful);
 }
 
 #[test]

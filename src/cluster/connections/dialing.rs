@@ -63,7 +63,7 @@ impl DialTimers {
         let (urgent, others): (Vec<_>, Vec<_>) =
             members.into_iter().partition(|(_, it)| class_of(it.status) == SendClass::Control);
         for (name, member) in urgent {
-            self.dial_member(cluster, name, member, network, now);
+            self.dial_member(cluster, name, member, now);
         }
 
         // A node that reaches all members needs no seeds. A node without links also tries the members that it knew.
@@ -78,7 +78,7 @@ impl DialTimers {
             seeds.into_iter().for_each(|seed| self.dial_seed(cluster, seed, network, now));
         }
         for (name, member) in others {
-            self.dial_member(cluster, name, member, network, now);
+            self.dial_member(cluster, name, member, now);
         }
         let is_waiting = lacks_link || is_lacking || is_cut_off && context.has_sites();
         self.seek(cluster, network, now);
@@ -138,8 +138,7 @@ impl DialTimers {
         &mut self,
         cluster: &Arc<Cluster>,
         name: NodeName,
-        MemberDialTarget { address, status, plan }: MemberDialTarget,
-        network: NetworkConditions,
+        MemberDialTarget { address, status, plan, network }: MemberDialTarget,
         now: Instant,
     ) {
         let target = NodeDialTarget::Member(name.clone());

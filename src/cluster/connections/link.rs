@@ -95,7 +95,7 @@ pub async fn run(
         // This may be the only measurement before the node's own traffic queues. A whole handshake takes up to three round
         // trips, but counts as one: too short a guess would make all later ones look like congestion.
         let round_trip = first_round_trip.unwrap_or(link.handshake);
-        cluster.transport.handle_round_trip(round_trip);
+        cluster.transport.handle_round_trip(&link.incarnation_id, round_trip);
         let opened = cluster.handle_link_up(&own.incarnation_id, &hello, &link, gossip);
         cluster.transport.note_handshake(&hello, remote, dialled);
         let (peer, received) = opened?;

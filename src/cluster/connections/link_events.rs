@@ -109,7 +109,7 @@ impl Cluster {
             has_unsent: false.into(),
             is_within_frame: false.into(),
             awaits_background: false.into(),
-            pings: Mutex::new(LinkPingState::new(self.transport.conditions(), now)),
+            pings: Mutex::new(LinkPingState::new(self.transport.conditions_towards(theirs), now)),
             wake_watch: Notify::new(),
         });
         Ok((link, gossip))
@@ -232,7 +232,7 @@ impl Cluster {
 
     pub(crate) fn handle_pong(&self, link: &Link, round_trip: Duration, now: Instant) {
         self.context.loss_probes.handle_pong(round_trip);
-        self.transport.handle_round_trip(round_trip);
+        self.transport.handle_round_trip(&link.incarnation_id, round_trip);
         let network = self.transport.conditions();
         // A probe shows whether the network has become slow, or the link has only lost a packet.
         if round_trip >= FAST && link.round_trip() <= FAST && !is_slow(network) {

@@ -73,8 +73,7 @@ pub async fn watch(
     let (mut acknowledged, mut changes) = (0, TransportSwitchAttempts::default());
     let (mut answering, mut judged) = (PingVerdict::Yes, None);
     loop {
-        let (network, now) = (cluster.transport.conditions(), clock::now());
-        let network = peer.gauge.lock().round_trips.conditions(network, link.handshake / 2);
+        let (network, now) = (cluster.transport.conditions_of_link(peer, link), clock::now());
         let interval = match busy_ping_interval(peer, network) {
             Some(interval) => interval,
             None => idle_ping_interval(cluster, link, network, is_peer_behind_nat),
@@ -127,7 +126,7 @@ pub async fn watch(
             }
             _ => {}
         }
-        let entry = cluster.paths.judge(peer, network, now).map(|(_, entry)| entry);
+        let entry = cluster.paths.judge(peer, now).map(|(_, entry)| entry);
         // Timeouts depend on the queueing delay and the round trip. Review them whenever either has doubled or halved.
         let queue = network.is_network_congested().then(|| network.queueing.as_millis().ilog2());
         let round_trip = (network.measured.as_millis() / 100).checked_ilog2();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::MemberLiveness;
+use rumormq_gossip::probe::{MemberLiveness, NetworkConditions};
 use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
 
 use super::ClusterTransport;
@@ -47,6 +47,8 @@ pub struct MemberDialTarget {
     pub status: DialTargetStatus,
     /// The transports to try.
     pub plan: DialPlan,
+    /// The state of the network on the way to the member.
+    pub network: NetworkConditions,
 }
 
 impl ClusterTransport {
@@ -87,6 +89,7 @@ impl ClusterTransport {
         // A node with links dials these nodes rarely, because mDNS remembers a node for an hour after it has gone.
         let urgency = if self.context.has_links() { DialUrgency::Reached } else { DialUrgency::Seed };
         let stranger = MemberDialTarget {
+            network: self.conditions(),
             address: None,
             status: DialTargetStatus { urgency, ..SEED_DIAL_STATUS },
             plan: self.seed_plan(),
@@ -153,7 +156,8 @@ impl ClusterTransport {
             (&self.context.config.incarnation_id.name, self.context.peers.find(&incarnation_id.name));
         let link = peer.as_ref().and_then(|peer| peer.link());
         let best = peer.as_ref().map_or(LinkTransport::Tcp, |peer| peer.gauge.lock().best_transport());
-        let network = link.as_ref().map_or_else(|| self.conditions(), |link| link.pings.lock().network);
+        let probed = self.conditions_towards(incarnation_id);
+        let network = link.as_ref().map_or(probed, |link| link.pings.lock().network);
         // Silence counts only after eight round trips: on a congested network, a new connection would wait in the same
         // queue.
         let silent_since = |link: &Link| link.pings.lock().silent_since().map(|at| at + 8 * network.delay);
@@ -177,7 +181,7 @@ impl ClusterTransport {
         } else {
             Duration::ZERO
         };
-        let may_be_thin = network.is_thin || self.conditions().may_be_full();
+        let may_be_thin = network.is_thin || probed.may_be_full();
         let has_failed_often = self.dialer.failures(&incarnation_id.name) >= FORGET_RTT_AFTER_DIAL_FAILURES;
         let (urgency, plan) = match &link {
             Some(link) if !needs_link(link) => {
@@ -194,7 +198,12 @@ impl ClusterTransport {
                     held,
                     courtesy: courtesy / 2,
                 };
-                return Some(MemberDialTarget { address, status, plan: DialPlan::Change(wanted) });
+                return Some(MemberDialTarget {
+                    address,
+                    status,
+                    plan: DialPlan::Change(wanted),
+                    network: probed,
+                });
             }
             // The handshake of QUIC takes several full packets, and repeats them early.
             _ if heard_since.is_some() && may_be_thin && !has_failed_often => {
@@ -216,6 +225,7 @@ impl ClusterTransport {
             address,
             status: DialTargetStatus { urgency, heard: heard_since.is_some(), held, courtesy },
             plan,
+            network: probed,
         })
     }
 

@@ -8,12 +8,24 @@ use rumormq_gossip::probe::{MemberLiveness, NetworkConditions};
 use tokio::time::error::Elapsed;
 
 use super::ClusterTransport;
+use crate::cluster::membership::{Link, Peer};
 use crate::machine::clock;
 
 impl ClusterTransport {
     /// Returns the measured state of the network within the site.
     pub(crate) fn conditions(&self) -> NetworkConditions {
         self.membership.read().as_ref().map(Membership::conditions).unwrap_or_default()
+    }
+
+    /// Returns the state of the network on the way to a member. Beside a LAN, that may be a slow network.
+    pub(crate) fn conditions_towards(&self, member: &IncarnationId) -> NetworkConditions {
+        self.membership.read().as_ref().map(|it| it.conditions_towards(member)).unwrap_or_default()
+    }
+
+    /// Returns the state of the network on a peer's link, by its probes and its pings.
+    pub(crate) fn conditions_of_link(&self, peer: &Peer, link: &Link) -> NetworkConditions {
+        let probed = self.conditions_towards(&link.incarnation_id);
+        peer.gauge.lock().round_trips.conditions(probed, link.handshake / 2)
     }
 
     /// Returns when the last probe was sent whose answer was in time for a LAN.
@@ -46,8 +58,11 @@ impl ClusterTransport {
     }
 
     /// Passes a round trip that was measured on a link to the membership's estimate of the network.
-    pub(crate) fn handle_round_trip(&self, took: Duration) {
-        self.membership.read().iter().for_each(|membership| membership.handle_round_trip(took));
+    pub(crate) fn handle_round_trip(&self, member: &IncarnationId, took: Duration) {
+        self.membership
+            .read()
+            .iter()
+            .for_each(|membership| membership.handle_member_round_trip(member, took));
     }
 
     /// Probes a member at once.

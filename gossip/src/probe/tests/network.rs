@@ -14,6 +14,8 @@ pub struct Network {
     pub now: Instant,
     /// The shortest time for one direction. A packet takes up to a quarter more.
     pub delay: Duration,
+    /// A node whose packets take this time instead.
+    pub slow_node: Option<(usize, Duration)>,
     pub loss_percent: u64,
     /// The pairs of sender and receiver between which nothing passes.
     pub cut: BTreeSet<(usize, usize)>,
@@ -42,6 +44,7 @@ impl Network {
             ids,
             now,
             delay: Duration::from_micros(300),
+            slow_node: None,
             loss_percent: 0,
             cut: BTreeSet::new(),
             sent: Vec::new(),
@@ -73,7 +76,13 @@ impl Network {
             let (node, id) = (&mut network.nodes[one], network.ids[other]);
             node.handle_way(
                 id,
-                Some(MemberConnection { id: 1, kind, is_relay, round_trip: Duration::ZERO }),
+                Some(MemberConnection {
+                    id: 1,
+                    kind,
+                    is_relay,
+                    is_of_lan: false,
+                    round_trip: Duration::ZERO,
+                }),
                 network.now,
             );
             node.members.get_mut(&id).unwrap().answers_since.take_if(|_| !is_relay);
@@ -142,7 +151,9 @@ impl Network {
             };
             self.sent.push((node, to, packet.clone()));
             if !self.cut.contains(&(node, to)) && self.draw() % 100 >= self.loss_percent {
-                let key = (self.now + self.delay * (100 + self.draw() as u32 % 25) / 100, self.draw());
+                let delay =
+                    self.slow_node.filter(|it| [node, to].contains(&it.0)).map_or(self.delay, |it| it.1);
+                let key = (self.now + delay * (100 + self.draw() as u32 % 25) / 100, self.draw());
                 self.in_flight.insert(key, (node, to, is_datagram, packet));
             }
         }

@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 use super::Peer;
 use crate::cluster::network::hop::HopQueue;
 use crate::cluster::network::link::LinkPingState;
-use crate::cluster::network::link_state::{LinkLivenessProof, LinkTransport};
+use crate::cluster::network::link_state::{FAST, LinkLivenessProof, LinkTransport};
 use crate::cluster::network::quic::QuicTimers;
 use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters, TcpWireMeter};
@@ -141,6 +141,11 @@ impl Link {
             u64::MAX => Duration::ZERO,
             micros => Duration::from_micros(micros),
         }
+    }
+
+    /// Returns whether an answer has been as quick as on a LAN.
+    pub fn is_of_lan(&self) -> bool {
+        u128::from(self.shortest_round_trip.load(Ordering::Relaxed)) <= FAST.as_micros()
     }
 
     /// Notes that something arrived.

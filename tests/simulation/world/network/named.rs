@@ -25,6 +25,11 @@ impl Network {
         self.with_emulator(|emulator, _| emulator.set_profile(profile));
     }
 
+    /// Puts nodes on a LAN. Only their traffic with other nodes stays on the named network.
+    pub fn share_lan(&mut self, nodes: impl IntoIterator<Item = HostId>) {
+        self.with_emulator(|emulator, _| emulator.set_lan(nodes));
+    }
+
     /// Changes the loss of the named network.
     pub fn set_loss(&mut self, percent: f64) {
         self.with_emulator(|emulator, _| emulator.set_loss(percent));
