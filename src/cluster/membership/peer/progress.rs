@@ -36,8 +36,10 @@ impl ForwardStallReason {
 impl Peer {
     /// Returns whether the peer has a link with the round trip of a LAN, and is reached over it.
     pub fn is_on_lan(&self) -> bool {
-        let has_link = self.link().is_some() && self.destination_and_first_relay().is_none();
-        has_link && self.gauge.lock().round_trip() <= FAST
+        let link = self.link().filter(|_| self.destination_and_first_relay().is_none());
+        // Probes forget a LAN sooner than the link's own shortest round trip does.
+        link.is_some_and(|it| it.pings.lock().network.shortest() <= FAST)
+            && self.gauge.lock().round_trip() <= FAST
     }
 
     /// Returns whether forwards queue for the peer because its network is slow. A peer on a LAN does not lag: its processor is the
