@@ -162,6 +162,8 @@ impl DialTimers {
             if let (DialPlan::Change(LinkTransport::Quic), DialOutcome::Failed(_)) = (plan, &outcome)
                 && is_wanted()
                 && is_answered()
+                // On a full network, the handshake's long packets are the first to be dropped.
+                && !cluster.context.peers.link_to(&name).is_some_and(|it| it.pings.lock().network.may_be_full())
                 && let Some(address) = candidates.first()
             {
                 cluster.transport.warn_quic_blocked(&name, *address);
