@@ -214,8 +214,7 @@ impl PeerPaths {
             network,
             lan_confirmed: self
                 .transport
-                .lan_confirmed()
-                .filter(|_| !network.is_lan_doubtful)
+                .lan_confirmed(&link.incarnation_id)
                 .max((proof.answered <= proof.asked + FAST).then_some(proof.asked)),
             packets: &|| link.packets.read(),
             is_heard: silent_since.is_none() || self.transport.answers_since(&link.incarnation_id).is_some(),

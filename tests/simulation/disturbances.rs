@@ -7,6 +7,7 @@
 //! | `leave_again` | The cluster has come from the slow network to `lan`, and leaves again. |
 //! | `leave_lossy_lan` | As `leave`, from a LAN that loses 5 % of its packets, where links use QUIC. |
 //! | `leave_alone` | As `leave`, but all nodes except the last keep their LAN. |
+//! | `leave_in_turns` | Nodes leave that LAN alone or in pairs, 20 s apart. |
 //! | `beside_lan` | The last node joins such a LAN over the slow network. |
 //! | `operator` | An operator runs `status` again and again. |
 //! | `fades` | The whole channel is dead for 1 to 4 s, every 10 to 20 s. |
@@ -291,6 +292,18 @@ fn leave_alone(seed: u64, network: NetworkProfile) -> Vec<String> {
     trial.leave_lan(3 * MINUTE).finish(usual_delay_max(network), None)
 }
 
+fn leave_in_turns(seed: u64, network: NetworkProfile) -> Vec<String> {
+    let mut trial = Trial { has_lan: true, ..Trial::start(seed, named("lan"), network) };
+    trial.script.nodes.world.run(3 * MINUTE);
+    trial.script.nodes.world.network().share_lan(1..network.nodes.into());
+    let mut trial = trial.leave_lan(2 * MINUTE);
+    for staying in (1..usize::from(network.nodes)).rev().step_by(2) {
+        trial.script.nodes.world.network().share_lan(1..=staying);
+        trial.run(20);
+    }
+    trial.finish(usual_delay_max(network), None)
+}
+
 fn beside_lan(seed: u64, network: NetworkProfile) -> Vec<String> {
     let script = settled(seed, NetworkProfile { nodes: network.nodes - 1, ..named("lan") });
     let mut trial = Trial { has_lan: true, ..Trial::of(script, seed, network) };
@@ -491,6 +504,12 @@ fn nodes_leave_a_lan_that_loses_packets() {
 #[ignore = "slow"]
 fn one_node_leaves_a_lan() {
     check_on_slow_network(leave_alone);
+}
+
+#[test]
+#[ignore = "slow"]
+fn nodes_leave_a_lan_one_after_another() {
+    check_on_slow_network(leave_in_turns);
 }
 
 #[test]

@@ -261,9 +261,9 @@ impl Membership {
         self.shared.wake.notify_one();
     }
 
-    /// Returns when the last probe was sent whose answer was in time for a LAN.
-    pub fn lan_confirmed(&self) -> Option<Instant> {
-        self.shared.detector().lan_confirmed()
+    /// Returns when the last probe to a member was sent whose answer was in time for a LAN.
+    pub fn lan_confirmed(&self, member: &IncarnationId) -> Option<Instant> {
+        self.shared.detector().lan_confirmed(MemberId::of(member))
     }
 
     /// Returns the verdict of the probes, or `None` if the member gets none. Each change causes an observation.

@@ -9,7 +9,6 @@ use super::conditions::{LATE_FOR_LAN, NetworkConditionsMeter, ROUND_TRIP_MAX};
 use super::member::{
     MemberConnection, MemberConnectionKind, MemberLiveness, ProbedMember, UNANSWERED_DATAGRAMS_MAX,
 };
-use super::outlier::OUTLIER_ROUND_TRIP_MIN;
 use super::packet::{LivenessRumour, MemberId, ProbePacket, ProbePacketBody, StateHashes};
 
 /// The most relays that are probed regularly, besides the successor.
@@ -385,12 +384,10 @@ impl FailureDetector {
         }
     }
 
-    /// Probes the next member that is dead or no neighbour, to notice the end of a partition. After a LAN, each of its members
-    /// gets a probe, too. Its delay tells those that have stayed there that this node has not.
+    /// Probes the next member that is dead or no neighbour, to notice the end of a partition.
     fn probe_next_unreachable(&mut self, now: Instant) {
-        let has_left_lan = self.conditions().shortest() >= OUTLIER_ROUND_TRIP_MIN;
         let is_wanted = |it: &ProbedMember| {
-            (!it.is_neighbour() || has_left_lan && it.outlier.was_last_on_lan())
+            !it.is_neighbour()
                 && it.check.is_none()
                 && (!it.is_superseded || it.has_connection_of_kind(MemberConnectionKind::Link))
         };

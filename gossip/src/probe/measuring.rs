@@ -38,14 +38,16 @@ impl FailureDetector {
             Transit::Late(late) => {
                 if member.misses > 0 {
                     member.outlier.handle_delay(late, now);
-                } else if matches!(packet.body, ProbePacketBody::Probe { next_within: 0, .. }) {
-                    member.outlier.recheck.get_or_insert(now);
                 }
                 if self.probes_since_answer > 1 && self.is_unanswered() {
                     self.meter.doubt_lan(2 * late, now);
                 }
             }
             Transit::Unclear => {}
+        }
+        if transit != Transit::Prompt && matches!(packet.body, ProbePacketBody::Probe { next_within: 0, .. })
+        {
+            self.members.get_mut(&id)?.outlier.handle_hint(now.checked_sub(self.horizon)?, now);
         }
         Some(())
     }
@@ -70,11 +72,15 @@ impl FailureDetector {
                 let (&next, _) = self.ring_after(id).find(|(_, it)| it.is_neighbour() && is_on_lan(it))?;
                 self.handle_check_request(next, now);
             }
-            LanVerdict::Left => self
-                .members
-                .values_mut()
-                .filter(|it| is_on_lan(it))
-                .for_each(|it| it.round_trips = Default::default()),
+            LanVerdict::Left => {
+                for member in self.members.values_mut().filter(|it| is_on_lan(it)) {
+                    member.round_trips = Default::default();
+                    // The probe's delay tells a member that has stayed on the LAN that this node has not.
+                    if member.is_neighbour() && member.outlier.was_last_on_lan() {
+                        member.begin_check(now);
+                    }
+                }
+            }
         }
         Some(())
     }
@@ -148,11 +154,12 @@ impl FailureDetector {
 
     /// Returns whether slow members are the exception. While the whole network may be slow, further probes would only fill it.
     pub(super) fn rechecks_outliers(&self) -> bool {
-        self.conditions().is_lan() && !self.conditions().may_be_full()
+        let network = self.conditions();
+        network.is_lan() && !network.is_lan_doubtful && !network.is_mute
     }
 
-    /// Returns when the last probe was sent whose answer was in time for a LAN.
-    pub fn lan_confirmed(&self) -> Option<Instant> {
-        self.meter.lan_confirmed
+    /// Returns when the last probe to a member was sent whose answer was in time for a LAN.
+    pub fn lan_confirmed(&self, id: MemberId) -> Option<Instant> {
+        self.members.get(&id)?.outlier.lan_confirmed()
     }
 }

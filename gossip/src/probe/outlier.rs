@@ -8,7 +8,9 @@ use std::time::{Duration, Instant};
 use super::conditions::{LATE_FOR_LAN, NetworkConditions, NetworkConditionsMeter};
 
 /// The least round trip that sets a member apart. It is above the LAN's limit, because no other member can clear this one of a doubt.
-pub(super) const OUTLIER_ROUND_TRIP_MIN: Duration = LATE_FOR_LAN.saturating_mul(2);
+const OUTLIER_ROUND_TRIP_MIN: Duration = LATE_FOR_LAN.saturating_mul(2);
+/// A longer wait of one member's answers is taken for a stall of its process.
+const OUTLIER_QUEUE_MAX: Duration = Duration::from_secs(1);
 /// The time between two probes that ask for a member's first answer, and the longest between two that ask whether it is still slow.
 const OUTLIER_RECHECK_PAUSES: (Duration, Duration) = (Duration::from_millis(300), Duration::from_secs(60));
 
@@ -47,6 +49,18 @@ impl OutlierMeter {
         !self.is_unmeasured() && self.meter.conditions.is_lan() && self.slow_since.is_none()
     }
 
+    /// Returns when the last probe was sent whose answer was in time for a LAN.
+    pub fn lan_confirmed(&self) -> Option<Instant> {
+        self.meter.lan_confirmed
+    }
+
+    /// Handles a sign that the member may have left the LAN. It is probed, unless it has answered after `since`.
+    pub fn handle_hint(&mut self, since: Instant, now: Instant) {
+        if self.meter.measured < Some(since) {
+            self.recheck.get_or_insert(now);
+        }
+    }
+
     /// Handles that the application has a way to the member.
     pub fn handle_way(&mut self, now: Instant) {
         self.recheck = self.recheck.or(self.next_recheck(now));
@@ -81,6 +95,13 @@ impl OutlierMeter {
     /// The pauses double, so a member that was only busy counts as slow for at most twice as long.
     fn next_recheck(&self, now: Instant) -> Option<Instant> {
         let (first, longest) = OUTLIER_RECHECK_PAUSES;
+        // A queue or a stall passes soon, and must not delay later verdicts.
+        let own = self.meter.conditions;
+        let longest = if own.is_network_congested() || own.is_shortest_doubtful {
+            (2 * own.delay).min(2 * OUTLIER_QUEUE_MAX)
+        } else {
+            longest
+        };
         let pause = self.slow_since.map(|since| now.duration_since(since).min(longest));
         Some(now + pause.or(self.is_unmeasured().then_some(first))?)
     }
@@ -91,7 +112,16 @@ impl OutlierMeter {
         if !network.is_lan() || own.delay < network.delay.max(OUTLIER_ROUND_TRIP_MIN) {
             return network;
         }
-        let is_thin = own.is_thin || network.is_thin;
-        NetworkConditions { loss: network.loss, is_thin, is_mute: network.is_mute, ..own }
+        let (is_thin, queueing) = (own.is_thin || network.is_thin, own.queueing.min(OUTLIER_QUEUE_MAX));
+        let delay = own.shortest() + queueing;
+        NetworkConditions {
+            delay,
+            queueing,
+            measured: delay,
+            loss: network.loss,
+            is_thin,
+            is_mute: network.is_mute,
+            ..own
+        }
     }
 }

@@ -314,11 +314,6 @@ fn a_member_that_leaves_the_lan_alone_is_checked_as_on_its_own_network() {
         let mut network = Network::settled(8, seed);
         let (slow, ids) = (network.ids[0], network.ids.clone());
         network.slow_node = Some((0, Duration::from_millis(25)));
-        // The links of the others notice a late answer, and ask for a probe.
-        for node in 1..8 {
-            network.nodes[node].handle_check_request(slow, network.now);
-            network.carry_out(node, None);
-        }
         network.run(5000);
         for (node, other) in network.nodes[1..].iter().zip(ids[1..].iter().rev()) {
             assert!(!node.conditions_towards(slow).is_lan() && node.conditions_towards(*other).is_lan());
@@ -331,6 +326,21 @@ fn a_member_that_leaves_the_lan_alone_is_checked_as_on_its_own_network() {
         network.slow_node = None;
         network.run(20_000);
         assert!(network.nodes.iter().all(|it| !it.conditions_towards(slow).is_thin));
+    }
+}
+
+#[test]
+fn a_stall_of_a_slow_member_does_not_hide_its_death() {
+    for seed in SEEDS {
+        let mut network = Network::settled(8, seed);
+        network.slow_node = Some((0, Duration::from_millis(25)));
+        network.run(90_000);
+        network.paused[0] = network.now + Duration::from_secs(6);
+        network.run(12_000);
+        assert!(network.is_whole());
+        network.cut_where(|one, _| one == 0);
+        network.run(8000);
+        assert!((1..8).all(|judge| !network.is_live(judge, 0)));
     }
 }
 

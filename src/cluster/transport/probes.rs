@@ -28,9 +28,9 @@ impl ClusterTransport {
         peer.gauge.lock().round_trips.conditions(probed, link.handshake / 2)
     }
 
-    /// Returns when the last probe was sent whose answer was in time for a LAN.
-    pub(crate) fn lan_confirmed(&self) -> Option<Instant> {
-        self.membership.read().as_ref()?.lan_confirmed()
+    /// Returns when the last probe to a member was sent whose answer was in time for a LAN.
+    pub(crate) fn lan_confirmed(&self, member: &IncarnationId) -> Option<Instant> {
+        self.membership.read().as_ref()?.lan_confirmed(member)
     }
 
     /// Waits for `work`, at most for `limit` plus `round_trips` round trips. A round trip is at least `delay`, and
