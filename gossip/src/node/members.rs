@@ -466,7 +466,7 @@ impl Node {
             .is_some_and(|at| now.saturating_duration_since(at) <= self.config.evidence_window);
         // On a slow or lossy network, the first verdict on a new member takes a while. The link that vouched may be replaced meanwhile.
         let awaits_verdict = member.is_live()
-            && (member.is_new(now)
+            && (member.unlinked_at.is_none() && member.is_new(now)
                 || now < member.first_seen + NEW_MEMBER_VERDICT_ROUND_TRIPS * self.round_trip);
         let state = member.state_now(vouched, just_unlinked || awaits_verdict);
         self.set_state(incarnation_id, state, now);

@@ -51,6 +51,21 @@ fn the_death_of_a_peer_is_no_catching_up() {
 }
 
 #[test]
+fn a_new_member_is_not_dead_because_the_link_that_has_told_of_it_is_lost() {
+    let mut script = Script::new(&["a", "b", "c"]);
+    script.link("b", "c");
+    script.link("a", "b");
+    script.pass(Duration::from_millis(600), &[]);
+    let c = script.me("c");
+    assert_eq!(script.nodes["a"].member_state(&c), Some(MemberState::Alive));
+    script.unlink("a", "b");
+    script.pass(Duration::from_millis(1600), &["b", "c"]);
+    assert_eq!(script.nodes["a"].member_state(&c), Some(MemberState::Suspect));
+    script.pass(Duration::from_secs(2), &["b", "c"]);
+    assert_eq!(script.nodes["a"].member_state(&c), Some(MemberState::Dead));
+}
+
+#[test]
 fn no_member_is_dead_because_its_first_link_is_replaced_or_lost() {
     let mut script = Script::new(&["a", "b"]);
     script.link("a", "b");
