@@ -23,6 +23,8 @@ const SILENT_MEMBERS_WHEN_CUT_OFF: u32 = 3;
 const ROLL_CALL_MEMBERS_MIN: usize = 8;
 /// The round trips between two probes of such a node. More probes would only fill the queue for the end of the outage.
 const CUT_OFF_PROBE_GAP_ROUND_TRIPS: u32 = 3;
+/// The round trips between a check's probes on a thin network without a queue. A short round trip shows that probes take little airtime.
+const THIN_PROBE_GAP_ROUND_TRIPS: u32 = 7;
 /// While no member answers, the probes of all checks follow each other after this part of the horizon.
 const UNANSWERED_PROBES_PER_HORIZON: u32 = 18;
 /// On a network with round trips up to this, probes are not paced.
@@ -157,7 +159,13 @@ impl FailureDetector {
         let network = self.conditions_of(member);
         let is_clean = member.health.is_live() && network.loss == 0.0;
         // On a thin network, the member's answers may wait in its queue. The probes of all others would keep that full.
-        let even = if is_clean && check.probes < 4 || network.is_thin { even * 8 / 3 } else { even };
+        let even = match is_clean && check.probes < 4 || network.is_thin && network.is_network_congested() {
+            true => even * 8 / 3,
+            false if network.is_thin => {
+                (THIN_PROBE_GAP_ROUND_TRIPS * network.shortest()).clamp(even, even * 8 / 3)
+            }
+            false => even,
+        };
         match check.probes {
             0 => check.probed,
             1 => check.probed + even.max(round_trip * 3 / 2),
