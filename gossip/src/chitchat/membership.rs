@@ -261,7 +261,7 @@ impl Membership {
         self.shared.wake.notify_one();
     }
 
-    /// Returns when the last probe to a member was sent whose answer was in time for a LAN.
+    /// Returns when a member was last known to be on a LAN with this node.
     pub fn lan_confirmed(&self, member: &IncarnationId) -> Option<Instant> {
         self.shared.detector().lan_confirmed(MemberId::of(member))
     }

@@ -158,7 +158,7 @@ impl FailureDetector {
         network.is_lan() && !network.is_lan_doubtful && !network.is_mute
     }
 
-    /// Returns when the last probe to a member was sent whose answer was in time for a LAN.
+    /// Returns when a member was last known to be on a LAN with this node.
     pub fn lan_confirmed(&self, id: MemberId) -> Option<Instant> {
         self.members.get(&id)?.outlier.lan_confirmed()
     }

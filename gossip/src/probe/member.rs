@@ -105,13 +105,12 @@ impl ProbedMember {
 
     /// Returns whether it seems to run, and its first answer is still expected.
     pub fn is_new(&self) -> bool {
-        self.outlier.is_unmeasured()
+        let is_beyond_reach =
+            self.health.is_live() && self.has_connection_of_kind(MemberConnectionKind::Path);
+        self.outlier.awaits_first_answer()
+            && self.health != MemberLiveness::Dead
+            && !is_beyond_reach
             && !self.way.is_some_and(|way| way.is_of_lan)
-            && match self.health {
-                MemberLiveness::Unknown => self.outlier.recheck.is_some(),
-                MemberLiveness::Dead => false,
-                _ => !self.has_connection_of_kind(MemberConnectionKind::Path),
-            }
     }
 
     /// Returns whether a message for it should take its way, and not a datagram.

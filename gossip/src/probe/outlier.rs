@@ -39,8 +39,12 @@ impl OutlierMeter {
         self.recheck = self.next_recheck(now);
     }
 
-    /// Returns whether the member has never answered.
-    pub fn is_unmeasured(&self) -> bool {
+    /// Returns whether the member has had a way, and has never answered.
+    pub fn awaits_first_answer(&self) -> bool {
+        self.is_unmeasured() && self.recheck.is_some()
+    }
+
+    fn is_unmeasured(&self) -> bool {
         self.meter.measured.is_none()
     }
 
@@ -49,7 +53,7 @@ impl OutlierMeter {
         !self.is_unmeasured() && self.meter.conditions.is_lan() && self.slow_since.is_none()
     }
 
-    /// Returns when the last probe was sent whose answer was in time for a LAN.
+    /// Returns when the member was last known to be on the LAN.
     pub fn lan_confirmed(&self) -> Option<Instant> {
         self.meter.lan_confirmed
     }
@@ -78,6 +82,7 @@ impl OutlierMeter {
     /// Handles a packet that has come as quickly as on the LAN. A member that seemed slow is probed at once.
     pub fn handle_prompt_sign(&mut self, now: Instant) {
         self.meter.end_doubt();
+        self.meter.lan_confirmed = now.checked_sub(LATE_FOR_LAN);
         if self.slow_since.take().is_some() {
             self.recheck = Some(now);
         }

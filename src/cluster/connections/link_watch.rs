@@ -127,6 +127,13 @@ pub async fn watch(
             _ => {}
         }
         let entry = cluster.paths.judge(peer, now).map(|(_, entry)| entry);
+        // The link changes to QUIC only once the member has shown that the losses are not those of a slower network.
+        if link.transport == LinkTransport::Tcp
+            && !network.may_be_full()
+            && peer.gauge.lock().is_loss_doubtful()
+        {
+            cluster.transport.doubt(&link.incarnation_id);
+        }
         // Timeouts depend on the queueing delay and the round trip. Review them whenever either has doubled or halved.
         let queue = network.is_network_congested().then(|| network.queueing.as_millis().ilog2());
         let round_trip = (network.measured.as_millis() / 100).checked_ilog2();

@@ -28,7 +28,7 @@ impl ClusterTransport {
         peer.gauge.lock().round_trips.conditions(probed, link.handshake / 2)
     }
 
-    /// Returns when the last probe to a member was sent whose answer was in time for a LAN.
+    /// Returns when a member was last known to be on a LAN with this node.
     pub(crate) fn lan_confirmed(&self, member: &IncarnationId) -> Option<Instant> {
         self.membership.read().as_ref()?.lan_confirmed(member)
     }

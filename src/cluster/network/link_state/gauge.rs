@@ -211,7 +211,12 @@ impl LinkQualityGauge {
         let is_recovering = is_avoided || self.damper.grade == LinkGrade::Shaky;
         self.round_trips.needs_samples(self.network)
             || is_recovering && !self.network.is_network_congested()
-            || self.loss.is_doubtful(self.network)
+            || self.is_loss_doubtful()
+    }
+
+    /// Returns whether a link on a LAN has lost packets lately, but does not count as lossy yet.
+    pub fn is_loss_doubtful(&self) -> bool {
+        self.loss.is_doubtful(self.network)
     }
 
     /// Returns QUIC if the link loses packets, and TCP otherwise.
