@@ -136,7 +136,8 @@ def test_moves(case: Case) -> None:
     def check_links(when: str, since: float) -> None:
         works, took = poll(lambda: flows_directly(nodes, streams), 3 * RELINK, 0.2), time.monotonic() - since
         states = [[f"{it['state']} {it['link']}" for it in node.members().values()] for node in nodes]
-        figures = f"{took:.1f} s" if works else f"not after {took:.1f} s: {states}"
+        waiting = {it.topic: it.count() for it in streams if it.longest_gap(since) > RELINK}
+        figures = f"{took:.1f} s" if works else f"not after {took:.1f} s: {states}, formed: {has_formed(nodes)}, waiting: {waiting}"
         case.check(f"direct links work within {RELINK} s {when}", works and took <= RELINK, figures)
         if not works:
             raise TimeoutError("the further changes need working links")
