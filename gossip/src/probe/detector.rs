@@ -295,9 +295,9 @@ impl FailureDetector {
                 member.resumed = stamp;
             }
             if is_timed && echo >= member.resumed {
-                let was_on_lan = member.outlier.conditions(network).is_lan();
+                let was_member_on_lan = member.outlier.conditions(network).is_lan();
                 member.outlier.handle_answer(took, self.meter.is_unusual(took), now);
-                if member.outlier.conditions(network).is_lan() != was_on_lan {
+                if member.outlier.conditions(network).is_lan() != was_member_on_lan {
                     self.events.push_back(DetectorEvent::Doubt(id));
                 }
                 member.round_trips.handle_answer(took);

@@ -103,7 +103,7 @@ impl ProbedMember {
             && (self.has_connection_of_kind(MemberConnectionKind::Link) || self.answers_since.is_some())
     }
 
-    /// Returns whether it seems to run, and its first answer is still expected.
+    /// Returns whether the member seems to run, and its first answer is still expected.
     pub fn is_new(&self) -> bool {
         let is_beyond_reach =
             self.health.is_live() && self.has_connection_of_kind(MemberConnectionKind::Path);

@@ -10,13 +10,14 @@ use super::conditions::LATE_FOR_LAN;
 /// Two clocks drift apart by at most a millisecond in so many.
 const CLOCK_DRIFT_PERIOD_MS: i64 = 10_000;
 
-/// What the time of a datagram's arrival says about the network.
+/// The delay of a datagram, compared with the member's quickest one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Transit {
-    /// It has come as quickly as on the LAN.
+    /// The datagram has come as quickly as on the LAN.
     Prompt,
-    /// It has taken this much longer than the quickest one, which is too late for a LAN.
+    /// The datagram has taken this much longer than the quickest one, which is too late for a LAN.
     Late(Duration),
+    /// The delay is too short to tell, or may be the drift of a clock.
     Unclear,
 }
 
