@@ -129,13 +129,13 @@ impl FailureDetector {
         if now <= self.heard + self.period() {
             return 0;
         }
-        let (mut live, mut silent, mut probes) = (0, 0, 0);
+        let (mut live, mut evidence, mut probes) = (0, 0, 0);
         for member in self.members.values().filter(|it| it.health.is_live()) {
             let missed = member.check.map_or(0, |check| check.probes);
-            (live, silent, probes) = (live + 1, silent + u32::from(missed > 0), probes + missed);
+            // Further probes to a member that may simply be dead say nothing about the others.
+            (live, evidence, probes) = (live + 1, evidence + missed.min(3), probes + missed);
         }
-        let least = live.clamp(1, SILENT_MEMBERS_WHEN_CUT_OFF);
-        if silent >= least && probes >= 3 * least { probes } else { 0 }
+        if evidence >= 3 * live.clamp(1, SILENT_MEMBERS_WHEN_CUT_OFF) { probes } else { 0 }
     }
 
     /// Handles that a member was heard. The time for which this node was cut off does not count against the other members.
@@ -179,7 +179,14 @@ impl FailureDetector {
         member: &ProbedMember,
         check: &LivenessCheck,
     ) -> Option<(LivenessCheckStage, Instant)> {
-        let probes = check.probes.max(if member.health.is_live() { self.shared_probes } else { 0 });
+        // Beside one dead member, a few lost probes would make the only other one look dead, too.
+        let is_one_of_two = || self.members.values().filter(|it| it.health.is_live()).nth(2).is_none();
+        let needs_own = self.shared_probes > check.probes
+            && check.probes < PROBES_PER_LIVENESS_CHECK / 2
+            && self.conditions().loss > 0.0
+            && is_one_of_two();
+        let shared = if member.health.is_live() && !needs_own { self.shared_probes } else { 0 };
+        let probes = check.probes.max(shared);
         let (stage, twelfths, _) = check.stage.next().filter(|(.., needed)| probes >= *needed)?;
         // The first probes to a new member can be lost together: they wait for ARP, or leave before the network is measured.
         let loss = self.conditions().loss;
@@ -220,7 +227,9 @@ impl FailureDetector {
             Some((self.probe_due(member, member.check.as_ref()?), *id))
         };
         let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
-        due.sort_unstable();
+        // Shared probes count against each member, so the member with the fewest of its own goes first.
+        let own_probes = |id| self.members[&id].check.map_or(0, |it| it.probes.min(self.shared_probes));
+        due.sort_unstable_by_key(|(at, id)| (own_probes(*id), *at, *id));
         let round_trips = if self.is_cut_off(now) { CUT_OFF_PROBE_GAP_ROUND_TRIPS } else { 1 };
         let least =
             if self.is_unanswered() { self.horizon / UNANSWERED_PROBES_PER_HORIZON } else { Duration::ZERO };

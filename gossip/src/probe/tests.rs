@@ -457,3 +457,23 @@ fn the_death_of_a_member_that_has_answered_only_through_others_is_seen() {
         assert!(!network.is_live(1, 0) && !network.is_live(2, 0));
     }
 }
+
+#[test]
+fn the_probes_to_a_dead_member_do_not_replace_those_to_the_only_other_one() {
+    let own_probes = (0..100).map(|seed| {
+        let mut network = Network::settled(3, seed);
+        network.loss_percent = 30;
+        network.run(20_000);
+        network.sent.clear();
+        network.cut_where(|one, _| one == 0);
+        network.run(20 * seed);
+        network.cut_where(|_, _| true);
+        while network.is_live(1, 2) {
+            network.run(10);
+        }
+        let is_probe = |it: &ProbePacket| matches!(it.body, ProbePacketBody::Probe { .. });
+        network.sent.iter().filter(|(from, to, it)| (*from, *to) == (1, 2) && is_probe(it)).count()
+    });
+    let fewest = own_probes.min().unwrap();
+    assert!(fewest >= 9, "{fewest}: a verdict takes ten, of which one may be from before");
+}
