@@ -164,3 +164,23 @@ fn commands_expire_while_they_wait_for_a_full_link() {
         assert_eq!(expired, Some((60 - in_time) as f64));
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_session_with_a_backlog_follows_its_client_over_a_narrow_network() {
+    isolated(|seed| {
+        let (mut script, mut random) = (settled(seed, named("narrow")), Random::of(seed, 0));
+        let (away, camera) = (display(&mut script, 1, "plant/#"), script.client(1, "camera"));
+        script.nodes.world.kill(away.host);
+        script.nodes.world.run(MINUTE);
+        let pictures = Vec::from_iter((0..150).map(|number| picture(number, &mut random)));
+        pictures.iter().for_each(|it| camera.send("plant/camera", it));
+        script.awaits("all PUBACKs", 5 * MINUTE, |_| camera.answers() > pictures.len());
+        script.nodes.world.run(2 * MINUTE);
+        let other = 5 - script.keeper_of(1);
+        let back = script.connect(other, persistent("display1"));
+        assert!(back.had_session);
+        script.awaits("the backlog has arrived", 5 * MINUTE, |_| back.messages() >= pictures.len());
+        assert!(script.payloads(&back) == pictures);
+    });
+}

@@ -171,6 +171,16 @@ impl DepartingSessionHandle for DepartingSession {
         }
     }
 
+    fn page_out_beyond(&self, bytes: usize) {
+        let mut state = self.client.lock();
+        if let Some(departures) = self.departures.upgrade()
+            && state.epoch == self.epoch
+            && state.session.backlog().loose_bytes() > bytes
+        {
+            departures.context.seal(0, &mut state);
+        }
+    }
+
     fn state(
         &self,
         own: &mut SessionCatchUpRange,

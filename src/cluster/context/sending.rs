@@ -1,5 +1,7 @@
 //! Sends protocol messages to other nodes, and splits large payloads into pieces.
 
+use std::time::Duration;
+
 use rumormq_gossip::IncarnationId;
 use serde::Serialize;
 
@@ -12,6 +14,10 @@ use crate::machine::clock;
 
 /// The maximum size in bytes of one piece of a session that is sent to another node.
 const SESSION_PIECE_BYTES_MAX: usize = 256 << 10;
+/// The first piece on a slow path within the site. The receiver gives up a transfer in which no piece arrives for seconds.
+const SLOW_PATH_PIECE_BYTES: usize = 2 << 10;
+/// On such a path, pieces double while they are confirmed within this time and a round trip.
+const SLOW_PATH_PIECE_TIME: Duration = Duration::from_millis(250);
 /// The maximum size of a moving session in bytes. A larger one exceeds the limits of this cluster's nodes and is not
 /// accepted.
 pub(in crate::cluster) const MOVING_SESSION_BYTES_MAX: usize = 256 << 20;
@@ -19,24 +25,38 @@ pub(in crate::cluster) const MOVING_SESSION_BYTES_MAX: usize = 256 << 20;
 const TRANSFER_SEND_QUEUE_BYTES_MAX: usize = 1 << 20;
 
 impl ClusterContext {
-    /// Sends bytes in [pieces](transfer_piece_count), no faster than the link can send them. `message` creates the message for a
+    /// Sends bytes in at least one piece, no faster than the link can send them. `message` creates the message for a
     /// piece from its number, its bytes, and whether it is the last. Returns `false` if the link is gone.
     pub(in crate::cluster) async fn send_pieces<'a>(
         &self,
         to: &IncarnationId,
-        bytes: &'a [u8],
+        mut bytes: &'a [u8],
         message: impl Fn(u32, &'a [u8], bool) -> HandoverMessage,
     ) -> bool {
-        let last = transfer_piece_count(bytes) - 1;
-        for number in 0..=last {
+        let mut size = self.first_slow_piece_bytes(to).unwrap_or(SESSION_PIECE_BYTES_MAX);
+        for number in 0.. {
             self.wait_for_room(to).await;
-            if !self.has_way_to(to) {
-                return false;
+            let Some(peer) = self.peers.find(&to.name).filter(|it| it.has_way_to(to)) else { return false };
+            let piece;
+            (piece, bytes) = bytes.split_at(size.min(bytes.len()));
+            self.send(to, &message(number, piece, bytes.is_empty()));
+            if bytes.is_empty() {
+                break;
             }
-            let piece = bytes.chunks(SESSION_PIECE_BYTES_MAX).nth(number as usize).unwrap_or_default();
-            self.send(to, &message(number, piece, number == last));
+            if size < SESSION_PIECE_BYTES_MAX {
+                let sent = clock::now();
+                let is_confirmed = || peer.oldest_reliable_frame_time().is_none_or(|oldest| oldest > sent);
+                peer.progress.wait_until(|| is_confirmed() || !peer.has_way_to(to)).await;
+                size *= if clock::since(sent) < SLOW_PATH_PIECE_TIME + peer.round_trip() { 2 } else { 1 };
+            }
         }
         true
+    }
+
+    /// Returns the bytes with which a transfer begins, if the path to this node of the site may have little bandwidth.
+    pub(in crate::cluster) fn first_slow_piece_bytes(&self, to: &IncarnationId) -> Option<usize> {
+        let peer = self.peers.find(&to.name)?;
+        (!peer.is_far() && peer.delay().may_have_low_bandwidth()).then_some(SLOW_PATH_PIECE_BYTES)
     }
 
     /// Sends a message of the protocol that moves sessions. Does nothing if no link or path leads to `to`.
@@ -81,11 +101,6 @@ impl ClusterContext {
     pub(in crate::cluster) fn has_room(&self, to: &IncarnationId) -> bool {
         self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= TRANSFER_SEND_QUEUE_BYTES_MAX)
     }
-}
-
-/// Returns the number of pieces in which these bytes are sent. At least one is sent.
-fn transfer_piece_count(bytes: &[u8]) -> u32 {
-    u32::try_from(bytes.len().div_ceil(SESSION_PIECE_BYTES_MAX)).unwrap_or(u32::MAX).max(1)
 }
 
 impl ClusterContext {

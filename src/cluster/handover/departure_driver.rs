@@ -268,6 +268,12 @@ impl SessionSendDriver<'_> {
 
     async fn send_snapshot(&mut self, offer: u64, portion: SessionPortion) -> SessionSendStepOutcome {
         let fence = std::mem::take(&mut self.fence);
+        // The client waits for the snapshot. On a slow path, the bodies of its messages follow after the CONNACK.
+        if let Some((session, bytes)) =
+            self.session.as_ref().zip(self.handovers.context.first_slow_piece_bytes(&self.owner))
+        {
+            session.page_out_beyond(bytes);
+        }
         let frozen = self
             .session
             .as_ref()

@@ -242,6 +242,9 @@ pub trait DepartingSessionHandle: Send + Sync {
     /// Returns the stamp of the claim with which this node has the session.
     fn claim(&self) -> u64;
 
+    /// Moves the queued messages into blocks if they have more than `bytes`. The snapshot then only lists them.
+    fn page_out_beyond(&self, bytes: usize);
+
     /// Returns the session's encoded snapshot, or `None` if the session has ended or is in use again. `is_far` says
     /// whether the new owner is in another site. See [`SessionPositions::export`](crate::custody::SessionCatchUpPositions::export).
     fn state(
