@@ -228,7 +228,9 @@ impl FailureDetector {
         };
         let mut due: Vec<_> = self.members.iter().filter_map(due).filter(|(at, _)| *at <= now).collect();
         // Shared probes count against each member, so the member with the fewest of its own goes first.
-        let own_probes = |id| self.members[&id].check.map_or(0, |it| it.probes.min(self.shared_probes));
+        let own_probes = |id| {
+            self.members.get(&id).and_then(|it| it.check).map_or(0, |it| it.probes.min(self.shared_probes))
+        };
         due.sort_unstable_by_key(|(at, id)| (own_probes(*id), *at, *id));
         let round_trips = if self.is_cut_off(now) { CUT_OFF_PROBE_GAP_ROUND_TRIPS } else { 1 };
         let least =
