@@ -312,10 +312,15 @@ impl Node {
     /// If there is no such set.
     pub fn await_settled(&mut self, set: SetId, seq: u64, now: Instant) {
         self.release_gathered(set);
+        self.begin_awaiting(set, seq, now, now);
+    }
+
+    /// Awaits a change that leaves this node at `since`.
+    fn begin_awaiting(&mut self, set: SetId, seq: u64, since: Instant, now: Instant) {
         if self.waits_for_other_sites(set) {
             self.request_cross_site_acks(set, seq, false);
         }
-        if self.settlement[usize::from(set.0)].await_settled(seq, now) {
+        if self.settlement[usize::from(set.0)].await_settled(seq, since) {
             self.settle(set, now);
         }
     }

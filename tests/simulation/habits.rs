@@ -75,6 +75,33 @@ fn messages_within_a_node_hardly_use_the_channel() {
 
 #[test]
 #[ignore = "slow"]
+fn changes_of_retained_messages_share_pushes_and_a_puback_still_waits_for_all_nodes() {
+    isolated(|seed| {
+        let network = named("radio");
+        let mut script = settled(seed, network);
+        let (controller, mut number) = (script.client(1, "controller"), 0);
+        let change = |_: &mut Script| {
+            number += 1;
+            controller.send_retained(&format!("state/{}", number % 200), &format!("value {number}"));
+        };
+        let share = network.time_for(extra_bytes(&mut script, 100, change) as usize).as_secs_f64() / 60.0;
+        println!("ten changes a second take {:.1} % of the channel", 100.0 * share);
+        assert!(share <= 0.25);
+        script.awaits("all PUBACKs", SOON, |_| controller.answers() > number);
+        for node in script.nodes.members() {
+            let last = script.nodes.cluster(node).sets.retained("state/0").expect("a message");
+            assert!(last.entry.value().is_some_and(|it| it.ends_with(b"value 600")));
+        }
+        let began = script.nodes.world.now();
+        (0..20).for_each(|_| script.publish(&controller, "state/0", "in turn", true));
+        let time = (script.nodes.world.now() - began) / 20;
+        println!("a publisher that waits for each PUBACK needs {time} ms for one");
+        assert!(time < 1000);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_keeper_that_lacks_the_last_progress_has_all_waiting_messages() {
     isolated(|seed| {
         let mut script = settled(seed, named("narrow"));

@@ -243,7 +243,7 @@ impl Script {
     /// Returns the payloads that a client has got since the last call, and gets in the next second.
     pub fn payloads(&mut self, client: &Client) -> Vec<String> {
         self.nodes.world.run(1000);
-        std::mem::take(&mut client.seen.lock().payloads)
+        client.take_payloads()
     }
 }
 
@@ -285,6 +285,12 @@ impl Client {
         assert!(self.orders.send(order).is_ok(), "the client is disconnected");
     }
 
+    /// Like [`Client::send`], for a retained message.
+    pub fn send_retained(&self, topic: &str, payload: &str) {
+        let order = Order::Publish { topic: topic.to_owned(), payload: payload.to_owned(), retain: true };
+        assert!(self.orders.send(order).is_ok(), "the client is disconnected");
+    }
+
     /// Like [`Client::send`], with a Message Expiry Interval.
     pub fn send_expiring(&self, topic: &'static str, payload: &'static str, secs: u32) {
         let properties =
@@ -305,6 +311,16 @@ impl Client {
     /// Returns the number of messages that wait for [`Script::payloads`].
     pub fn messages(&self) -> usize {
         self.seen.lock().payloads.len()
+    }
+
+    /// Returns whether a message that waits for [`Script::payloads`] has this payload.
+    pub fn has_got(&self, payload: &str) -> bool {
+        self.seen.lock().payloads.iter().any(|it| it == payload)
+    }
+
+    /// Like [`Script::payloads`], but no time passes.
+    pub fn take_payloads(&self) -> Vec<String> {
+        std::mem::take(&mut self.seen.lock().payloads)
     }
 
     /// Returns the topics of all messages that the client has got, sorted and each once.

@@ -10,6 +10,9 @@ use super::{Node, PendingMessage};
 use crate::delta::SetId;
 use crate::incarnation_id::IncarnationId;
 
+/// So many awaited changes are worth a push of their own. Many clients wait once 20 publishes are unacknowledged.
+const AWAITED_BATCH_CHANGES: u64 = 16;
+
 /// The time for which a node gathers changes, and whether it gathers the present ones.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Gathering {
@@ -37,6 +40,30 @@ impl Node {
         let result = change(self);
         self.gathering.is_on = was_on;
         result
+    }
+
+    /// Like [`Node::lazily`], but the changes are gathered for at most `most`.
+    pub fn lazily_within<R>(&mut self, most: Duration, change: impl FnOnce(&mut Node) -> R) -> R {
+        let time = self.gathering.time;
+        self.gathering.time = time.min(most);
+        let result = self.lazily(change);
+        self.gathering.time = time;
+        result
+    }
+
+    /// Like [`Node::await_settled`]. But a lazy change stays gathered if an earlier one is still awaited, so that changes in quick
+    /// succession share a push. Whoever waits for each change before the next is not held up.
+    ///
+    /// # Panics
+    /// If there is no such set.
+    pub fn await_settled_in_batch(&mut self, set: SetId, seq: u64, now: Instant) {
+        let gathered = self.links.values().filter_map(|link| link.gathered(set)).max();
+        match gathered.filter(|(_, sent)| seq.saturating_sub(*sent) < AWAITED_BATCH_CHANGES) {
+            Some((until, _)) if self.settlement[usize::from(set.0)].is_awaiting() => {
+                self.begin_awaiting(set, seq, until.max(now), now)
+            }
+            _ => self.await_settled(set, seq, now),
+        }
     }
 
     /// Sends the gathered changes of a set to all linked peers.

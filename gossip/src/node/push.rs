@@ -94,8 +94,13 @@ impl LinkSync {
 
     /// Returns whether this node's changes of a set are being gathered for the peer.
     pub(super) fn gathers(&self, set: SetId) -> bool {
-        let push = self.pushes.get(&MemberSlot::OWN).and_then(|it| it.by_set.get(usize::from(set.0)));
-        push.is_some_and(|push| push.gathers_until.is_some())
+        self.gathered(set).is_some()
+    }
+
+    /// Returns until when this node's changes of a set are gathered for the peer, and the last change before them.
+    pub(super) fn gathered(&self, set: SetId) -> Option<(Instant, u64)> {
+        let push = self.pushes.get(&MemberSlot::OWN)?.by_set.get(usize::from(set.0))?;
+        Some((push.gathers_until?, push.sent))
     }
 
     /// Forgets the lanes of a dropped incarnation.

@@ -51,6 +51,10 @@ impl SetChangeAckTracker {
         index == 0
     }
 
+    pub fn is_awaiting(&self) -> bool {
+        !self.awaited.is_empty()
+    }
+
     pub fn awaited(self) -> impl Iterator<Item = u64> {
         self.awaited.into_iter().map(|awaited| awaited.seq)
     }

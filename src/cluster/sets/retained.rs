@@ -17,6 +17,11 @@ use crate::machine::clock;
 /// Marks the tombstone of a retained message that was removed without telling subscribers.
 pub const SILENT_RETAINED_REMOVAL_MARK: &[u8] = b"s";
 
+/// On a slow network, retained messages are gathered for so many round trips.
+const RETAINED_GATHERING_ROUND_TRIPS: u32 = 16;
+/// The longest such time. It is short, because PUBACKs wait until all nodes have the messages.
+const RETAINED_GATHERING_MAX: Duration = Duration::from_millis(1500);
+
 /// How a new retained message is ordered against other writes to its topic. The latest write wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RetainedWriteOrder {
@@ -40,6 +45,11 @@ impl ReplicatedSets {
         if is_local { (SITE_LOCAL_RETAINED_SET, SITE_LOCAL_SEQUENCE_BIT) } else { (RETAINED_SET, 0) }
     }
 
+    /// Returns the longest time for which retained messages are gathered, if the network is slow.
+    fn retained_gathering(&self) -> Duration {
+        (RETAINED_GATHERING_ROUND_TRIPS * self.context.round_trip_in_site()).min(RETAINED_GATHERING_MAX)
+    }
+
     /// Sets the retained message of a topic, or clears it if `value` is `None`. The new stamp is later than `seen`, the
     /// stamp of the topic's previous message, which may be ahead of the set. The message is shown to the broker before
     /// this returns.
@@ -51,15 +61,16 @@ impl ReplicatedSets {
         seen: Stamp,
         now: Instant,
     ) -> RetainedWrite {
+        let gathering = self.retained_gathering();
         self.with_replication(now, |replication| {
             let (node, key, at) = (&mut replication.node, topic.as_bytes(), Stamp::at(clock::cluster_time()));
             node.absorb(seen);
             node.absorb(at);
             let (set, mark) = self.retained_set(key);
-            let written = match value {
+            let written = node.lazily_within(gathering, |node| match value {
                 Some(value) => node.write(set, key, value, at.ms(), now),
                 None => node.clear_saying(set, key, remark, at.ms(), now),
-            };
+            });
             // Pass the broker the set's own entry, so that both share the message's bytes.
             replication.pass_retained_to_broker(key, RetainedSource::Published, &*self.context.host, now);
             RetainedWrite { sequence: written.seq | mark, stamp: written.stamp }
@@ -126,7 +137,11 @@ impl ReplicatedSets {
                 retained.sequence & !SITE_LOCAL_SEQUENCE_BIT,
             );
             replication.retained_waiters[is_local].wait(sequence, receipt, now);
-            replication.node.await_settled([RETAINED_SET, SITE_LOCAL_RETAINED_SET][is_local], sequence, now);
+            replication.node.await_settled_in_batch(
+                [RETAINED_SET, SITE_LOCAL_RETAINED_SET][is_local],
+                sequence,
+                now,
+            );
         });
     }
 
@@ -193,7 +208,8 @@ impl ReplicatedSets {
 
     /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.
     pub(crate) fn release_retained_waiters(&self, now: Instant) {
-        let patience = self.context.config.puback_timeout + 2 * self.context.round_trip();
+        let patience =
+            self.context.config.puback_timeout + 2 * self.context.round_trip() + self.retained_gathering();
         let released: Vec<_> = self
             .replication
             .lock()
