@@ -6,6 +6,7 @@ mod delivery_token;
 mod in_block;
 mod lease;
 mod on_disk;
+mod urgency;
 
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -26,6 +27,7 @@ pub use delivery_token::{
 pub use in_block::{BLOCK_MESSAGES_MAX, BLOCK_NAME_BITS, MessageBlockPosition};
 pub use lease::{JobFailure, JobLeaseId};
 pub use on_disk::{DeletableMessages, MessageDiskCopySlot};
+pub use urgency::{first_urgent_number, is_urgent_number};
 
 /// Payloads of at least this many bytes are shared instead of copied.
 pub const SHARED_PAYLOAD_MIN: usize = 2048;

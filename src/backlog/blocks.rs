@@ -46,6 +46,8 @@ pub struct BlockStore {
     pub wanted: Notify,
     /// The acknowledged messages that were lost.
     pub losses: Losses,
+    /// The topics of which backlogs keep only the newest message.
+    pub latest_only: Arc<super::LatestOnlyTopics>,
     /// Detects jumps of the wall clock, which must not make stored messages older.
     pub clock: super::ClockStepDetector,
 }

@@ -25,6 +25,11 @@ pub trait BacklogEntry: Sized {
     /// Returns whether the entry was loaded back into memory from a block.
     fn is_loaded(&self) -> bool;
 
+    /// Returns whether the entry overtakes others.
+    fn is_urgent(&self) -> bool {
+        false
+    }
+
     /// Returns the message if it may be moved into a block, or `None` if the entry has to stay in memory.
     fn message_for_block(&self) -> Option<&Arc<Message>>;
 
@@ -60,6 +65,8 @@ pub struct Backlog<T> {
     /// Messages with lower numbers were already removed, even if a loaded run (a stored group of messages) still lists
     /// them.
     floor: u64,
+    /// No urgent message has a higher number.
+    pub(super) last_urgent: u64,
     revision: u64,
     was_refunded: bool,
     pub(super) charge: Option<BacklogCharge>,
@@ -123,6 +130,7 @@ impl<T> Backlog<T> {
             slots: VecDeque::new(),
             unloaded: (0, 0),
             floor: 0,
+            last_urgent: 0,
             revision: 0,
             was_refunded: false,
             charge: None,
@@ -183,6 +191,12 @@ impl<T: BacklogEntry> Backlog<T> {
         }
     }
 
+    /// Returns the entry with this number, if it is in memory.
+    #[inline]
+    pub fn entry(&self, number: u64) -> Option<&T> {
+        self.loose.get(self.index_of(number)).filter(|entry| entry.number() == number)
+    }
+
     /// Returns the entries in memory from this number on, up to the first message that has to be loaded from a block.
     #[inline]
     pub fn loaded_from(&self, number: u64) -> impl Iterator<Item = &T> {
@@ -224,8 +238,7 @@ impl<T: BacklogEntry> Backlog<T> {
     pub fn contains(&self, number: u64) -> bool {
         let has_it =
             |run: &MessageRun| run.first() <= number && run.stubs().iter().any(|stub| stub.number == number);
-        self.loose.get(self.index_of(number)).is_some_and(|entry| entry.number() == number)
-            || self.unloaded_from(number).next().is_some_and(has_it)
+        self.entry(number).is_some() || self.unloaded_from(number).next().is_some_and(has_it)
     }
 
     /// Returns all runs (groups of messages whose bodies are in blocks), whether loaded into memory or not.
@@ -283,6 +296,9 @@ impl<T: BacklogEntry> Backlog<T> {
         let size = entry.size();
         self.loose_bytes += size;
         self.fresh_bytes += size;
+        if entry.is_urgent() {
+            self.last_urgent = entry.number();
+        }
         self.loose.push_back(entry);
     }
 
@@ -358,6 +374,21 @@ impl<T: BacklogEntry> Backlog<T> {
                 _ => drop(self.retain_in_run(0, &mut |stub| stub.number > number)),
             }
         }
+    }
+
+    /// Removes the message with this number. Returns `None` if there is none, and else its entry if that was in memory.
+    pub fn remove(&mut self, number: u64) -> Option<Option<T>> {
+        let at = self.entry(number).map(|_| self.index_of(number));
+        let (before, entry) = (self.len(), at.and_then(|at| self.loose.remove(at)));
+        self.loose_bytes -= entry.as_ref().map_or(0, T::size);
+        let slot = self.slots.partition_point(|slot| slot.run.last() < number);
+        if entry.as_ref().is_none_or(T::is_loaded)
+            && self.slots.get(slot).is_some_and(|it| it.run.first() <= number)
+        {
+            self.retain_in_run(slot, &mut |stub| stub.number != number);
+        }
+        self.release_freed_budget();
+        (self.len() < before).then_some(entry)
     }
 
     /// Removes the entries in memory for which `take` returns `true`. Returns them in order.
@@ -460,6 +491,7 @@ impl<T: BacklogEntry> Backlog<T> {
         if slot.state != RunLoadState::Loaded {
             self.unloaded = (self.unloaded.0 + slot.run.count(), self.unloaded.1 + slot.run.bytes());
         }
+        self.last_urgent = self.last_urgent.max(slot.run.urgent_numbers().last().unwrap_or(0));
         self.slots.insert(at, slot);
         self.revision += 1;
     }
@@ -528,6 +560,8 @@ impl<T: BacklogEntry> Backlog<T> {
         let Some(first) = entries.first().map(T::number) else { return };
         let bytes: usize = entries.iter().map(T::size).sum();
         self.loose_bytes += bytes;
+        self.last_urgent =
+            self.last_urgent.max(entries.iter().rfind(|it| it.is_urgent()).map_or(0, T::number));
         self.fresh_bytes += if entries[0].is_loaded() { 0 } else { bytes };
         let mut later = self.loose.split_off(self.index_of(first));
         for entry in entries {

@@ -25,6 +25,7 @@ mod entries;
 mod exit;
 mod fetchers;
 mod losses;
+mod newest;
 mod packed;
 mod publish_set;
 mod publishes;
@@ -36,6 +37,7 @@ mod saved_runs;
 mod sealing;
 #[cfg(test)]
 mod tests;
+mod urgent;
 mod volume;
 
 pub use block_ref::BlockRef;
@@ -46,6 +48,7 @@ pub use entries::{Backlog, BacklogEntry, BacklogItem, merge_entries_with_runs};
 pub use exit::{BacklogReceiver, BacklogRemovalReason, NoLongerOwedReason, trace_publish_identity};
 pub use fetchers::{BacklogLoadShare, BacklogLoaderCount};
 pub use losses::{LossReason, LossReport, LossReportEntry, Losses, ReceiverLoss, UnclearedLosses};
+pub use newest::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages};
 pub use packed::PackedBacklog;
 pub use publish_set::PublishSet;
 pub use publishes::CountedPublishIds;

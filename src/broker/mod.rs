@@ -77,6 +77,7 @@ use crate::cluster::host::Host;
 use crate::custody::NodePhase;
 use crate::router::Router;
 use crate::store::{StateFile, StoreError};
+use crate::topic::TopicFilter;
 pub use auth::{ClientAccessControl, ConnectRefused};
 use backlogs::BacklogBudgetEnforcer;
 use backup::BackupImporter;
@@ -402,6 +403,17 @@ impl Broker {
     pub fn join(&self, cluster: Arc<Cluster>) {
         self.storage.sleepers.join(&cluster);
         self.context.join(cluster);
+    }
+
+    /// Sets the topics that are `urgent` and `latest_only` from now on. The broker must have joined its cluster.
+    pub fn replace_topic_classes(&self, urgent: &[TopicFilter], latest_only: &[TopicFilter]) {
+        self.context.cluster().inspect(|cluster| cluster.streams.replace_urgent_topics(urgent));
+        self.context.blocks.latest_only.filters.replace(latest_only);
+    }
+
+    /// Returns whether any topic is `urgent`.
+    pub fn has_urgent_topics(&self) -> bool {
+        self.context.cluster().is_some_and(|cluster| cluster.streams.has_urgent_topics())
     }
 
     /// Restores the state that an earlier incarnation has saved. See `BrokerStorage::restore`.

@@ -19,7 +19,7 @@ use super::persistence::ReplicaFullSync;
 use super::retained::value;
 use super::settings::Limits;
 use crate::cluster::host::{
-    ClaimPurpose, DepartingSessionHandle, HybridTime, RetainedSource, SessionPortion,
+    ClaimPurpose, DepartingSessionHandle, ForwardCopy, HybridTime, RetainedSource, SessionPortion,
 };
 use crate::cluster::wire::forward::ForwardRecipients;
 use crate::codec;
@@ -490,7 +490,7 @@ fn a_session_that_returns_still_notes_what_it_has_had() {
             expires_at: None,
         };
         let to = ForwardRecipients::plain(1);
-        inbound.deliver(PublishId { origin: 1, number: 5 }, &application, None, to);
+        inbound.deliver(PublishId { origin: 1, number: 5 }, &application, None, (to, ForwardCopy::Only));
         inbound.finish();
     };
     let (former, broker) = (broker(), broker());

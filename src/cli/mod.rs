@@ -37,7 +37,7 @@ use std::process::ExitCode;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::cluster::network::link::{ProtocolRange, SUPPORTED_PROTOCOLS};
-use crate::store::{IDENTITY_FORMAT, STATE_FORMAT};
+use crate::store::{IDENTITY_FORMAT, STATE_FORMAT, STATE_FORMAT_WITH_URGENT};
 
 /// Runs the command with the arguments and the environment of the process.
 pub fn main() -> ExitCode {
@@ -207,7 +207,7 @@ enum Command {
 fn long_version() -> String {
     let (version, ProtocolRange { min, max }) = (env!("CARGO_PKG_VERSION"), SUPPORTED_PROTOCOLS);
     let formats = format!(
-        "identity {IDENTITY_FORMAT}, state {STATE_FORMAT}, backup {} to {}",
+        "identity {IDENTITY_FORMAT}, state {STATE_FORMAT} to {STATE_FORMAT_WITH_URGENT}, backup {} to {}",
         backup::BACKUP_VERSION_BASE,
         backup::BACKUP_VERSION_WITH_REVOCATIONS
     );

@@ -15,6 +15,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::context::ClusterContext;
 use super::forward::{ForwardStreamId, ForwardStreams};
+use super::host::ForwardCopy;
 use super::readers::CatchUpReaders;
 use super::sets::ReplicatedSets;
 use super::stream::ForwardAckThrottle;
@@ -99,7 +100,9 @@ impl EndedOriginForwarder {
             {
                 let (publish, to) =
                     (PublishId { origin: origin_id_of(&origin), number }, ForwardRecipients::plain(sequence));
-                message.with_application(|application| inbound.deliver(publish, application, retained, to));
+                message.with_application(|application| {
+                    inbound.deliver(publish, application, retained, (to, ForwardCopy::Only))
+                });
             }
         }
         inbound.finish();

@@ -35,7 +35,9 @@ impl Setting {
                 Counts::Now
             }
             (_, name) if name.starts_with("http_") || name == "secret_sources" => Counts::Now,
-            (_, "slow_subscriber_threshold" | "refuse_wide_subscriptions") => Counts::Now,
+            (_, "slow_subscriber_threshold" | "refuse_wide_subscriptions" | "urgent" | "latest_only") => {
+                Counts::Now
+            }
             (_, "tls_client_crl_file" | "cluster_tls_crl_file") => Counts::Now,
             (Section::Tls | Section::Access, _) | (_, "allow_anonymous" | "cookie_file") => {
                 Counts::NewConnections

@@ -96,6 +96,11 @@ impl CommonConfig {
         [self.values.never_matching_rule_warnings(own), self.literal_secrets()].concat()
     }
 
+    /// Returns a sentence for each probable mistake for which no node refuses the text.
+    pub fn warnings(&self) -> Vec<String> {
+        self.values.topic_class_warnings()
+    }
+
     /// Returns a sentence for each secret that the text has written out.
     pub fn literal_secrets(&self) -> Vec<String> {
         let bridges = self.bridges().iter().filter(|bridge| bridge.address.contains('@')).map(|bridge| {

@@ -27,6 +27,7 @@ impl Config {
         cookies
             .chain(insecure)
             .chain(self.role_separator_warning())
+            .chain(self.topic_class_warnings())
             .chain(self.user_warnings(added))
             .chain(self.tenant_warnings())
             .collect()

@@ -370,6 +370,12 @@ pub struct Config {
     /// Topic filters whose messages, retained values and routes never leave the site. Give all nodes of a site the same
     /// filters.
     pub local_topics: Vec<TopicFilter>,
+    /// Topic filters whose messages overtake all others that wait: on links, at relays and in the queues of sessions. They cross
+    /// each link twice, so name only rare messages, such as alarms. The publisher's node decides.
+    pub urgent: Vec<TopicFilter>,
+    /// Topic filters for which only the newest waiting message matters, such as positions. A newer message replaces the one
+    /// that waits for a node or a client. Shared subscriptions, queues, histories and SQL rules get every message.
+    pub latest_only: Vec<TopicFilter>,
     /// The most bytes per second in each direction of a WAN link between sites. 0: no limit. If the two ends have different
     /// limits, the lower limit applies.
     pub line_rate: usize,
@@ -384,6 +390,9 @@ pub struct Config {
     /// `tcp`. Otherwise it uses QUIC if either end is set to `quic`, or while it loses packets. QUIC takes more processor
     /// time for each message.
     pub cluster_transport: TransportChoice,
+    /// The networks that links prefer, the best one first. They are matched against the other node's addresses, and all unlisted
+    /// networks come last. Among networks of equal rank, a slow link changes to a clearly faster one.
+    pub preferred_networks: Vec<IpNet>,
     /// How long a node that sees fewer than half of the members waits before it takes over from the others. During this time
     /// it assumes a partition: it publishes no wills of their clients, and takes over none of their sessions. A shorter time
     /// causes false wills in a partition. A longer time delays true wills after the loss of most machines.
@@ -560,10 +569,13 @@ impl Default for Config {
             site: DEFAULT_SITE.to_owned(),
             wait_for: WaitFor::Site,
             local_topics: Vec::new(),
+            urgent: Vec::new(),
+            latest_only: Vec::new(),
             line_rate: 0,
             line_compression: true,
             copy_across_line: false,
             cluster_transport: TransportChoice::Auto,
+            preferred_networks: Vec::new(),
             minority_wait: Duration::from_secs(300),
             forget_after: Duration::from_secs(3600),
             tombstone_ttl: Duration::from_secs(24 * 3600),

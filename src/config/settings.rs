@@ -483,6 +483,13 @@ pub const SETTINGS: &[Setting] = &[
         "The transport of links: auto (TCP, and QUIC where packets are lost), tcp or quic",
         |c| &mut c.cluster_transport,
     ),
+    text(
+        Cluster,
+        "preferred_networks",
+        "NETWORKS",
+        "The networks that links prefer, the best one first",
+        |c| &mut c.preferred_networks,
+    ),
     text(Cluster, "site", "NAME", "The node's site; two sites are connected by one WAN link", |c| {
         &mut c.site
     }),
@@ -967,5 +974,15 @@ pub const SETTINGS: &[Setting] = &[
         "",
         "Retain Sparkplug B birth messages below $sparkplug/certificates/",
         |c| &mut c.extras.sparkplug_aware,
+    ),
+    text(Broker, "urgent", "FILTERS", "Topic filters whose messages overtake all others that wait", |c| {
+        &mut c.urgent
+    }),
+    text(
+        Broker,
+        "latest_only",
+        "FILTERS",
+        "Topic filters for which a newer message replaces the one that waits",
+        |c| &mut c.latest_only,
     ),
 ];

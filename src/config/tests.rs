@@ -81,7 +81,9 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "http_jwt_issuer" | "http_jwt_audience" | "http_jwt_name_claim" | "http_jwt_role_claim" => {
             ["a", "b", "c"]
         }
-        "trusted_proxies" | "http_trusted_proxies" => ["10.0.0.0/8,192.0.2.1/32", "fd00::/8", "192.0.2.0/24"],
+        "trusted_proxies" | "http_trusted_proxies" | "preferred_networks" => {
+            ["10.0.0.0/8,192.0.2.1/32", "fd00::/8", "192.0.2.0/24"]
+        }
         "ws_origins" => ["https://a.org,http://b:3000", "http://localhost:3000", "https://c.org"],
         "jwt_key_url" | "http_jwt_key_url" | "auth_url" | "acl_url" => {
             ["https://a.org/keys", "http://127.0.0.1:1/", "https://c.org/"]
@@ -91,7 +93,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "cluster_name" | "zone" | "site" => ["a", "b", "c"],
         "cluster_transport" => ["quic", "quic", "quic"],
         "wait_for" => ["cluster", "cluster", "cluster"],
-        "local_topics" => ["a/#,b", "+/c", "d"],
+        "local_topics" | "urgent" | "latest_only" => ["a/#,b", "+/c", "d"],
         "secret_sources" => ["file:/a,env:B", "env:C*", "none"],
         "line_rate" => ["1000", "2000", "3000"],
         "line_compression" => ["false", "false", "false"],

@@ -1,6 +1,7 @@
 //! Checks a configuration for settings that are unsafe by accident or cannot work.
 
 mod sign_on;
+mod topic_classes;
 
 use std::collections::BTreeSet;
 
@@ -49,6 +50,7 @@ impl Config {
                           back retained messages that were cleared meanwhile";
             found.push(invalid_field_error("tombstone_ttl", reason.to_owned()));
         }
+        found.extend(self.mistakes_in_topic_classes());
         found.extend(self.mistakes_in_listeners());
         found.extend(self.mistakes_in_sign_on());
         let listeners = self.listeners_with_settings();

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use rumormq_gossip::NodeName;
 
-use crate::cluster::network::addresses::{MDNS_SEED, OwnAddressSettings, listening_at};
+use crate::cluster::network::addresses::{MDNS_SEED, NetworkRanks, OwnAddressSettings, listening_at};
 use crate::cluster::network::link::AdvertisedAddresses;
 use crate::config::{Config, ConfigError, advertised};
 use crate::machine::socket;
@@ -52,6 +52,7 @@ impl OwnAddresses {
             advertises_first: [0, 1, 2].map(|at| is_label && is_open(at)),
             discovers: discovers && !bound[0].ip().is_loopback(),
             mqtt_service: config.announce_mqtt.then_some(bound[1]),
+            ranks: NetworkRanks(config.preferred_networks.clone()),
         };
         Ok(OwnAddresses { advertise, socket, addressing })
     }

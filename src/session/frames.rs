@@ -9,6 +9,7 @@ use bytes::Bytes;
 use prefetch_index::prefetch_index;
 use smallvec::SmallVec;
 
+use super::LatestOnly;
 use super::outbound_alias::{self, TopicAliasUse};
 use super::outbox::{Outbox, recycle_buffer, spare_buffer};
 use crate::codec::packet::{PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS};
@@ -66,6 +67,8 @@ pub struct PublishFrames<'a> {
     message: Option<Arc<Message>>,
     payload: Option<Bytes>,
     publish: Option<PublishId>,
+    /// Set if the message replaces older ones of its topic in queues.
+    pub latest_only: Option<LatestOnly<'a>>,
 }
 
 /// The encoded forms from which subscribers' packets are copied.
@@ -121,6 +124,7 @@ impl<'a> PublishFrames<'a> {
             message: None,
             payload: None,
             publish: None,
+            latest_only: None,
         }
     }
 
@@ -143,6 +147,12 @@ impl<'a> PublishFrames<'a> {
     #[inline(always)]
     pub fn publish(&self) -> Option<PublishId> {
         self.message.as_ref().map_or(self.publish, |message| message.publish)
+    }
+
+    /// Returns whether the message may overtake or replace others in a queue.
+    #[inline]
+    pub fn may_reorder(&self) -> bool {
+        self.latest_only.is_some() || self.publish().is_some_and(PublishId::is_urgent)
     }
 
     /// Returns the time at which the frames were created.

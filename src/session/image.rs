@@ -43,7 +43,7 @@ pub struct SessionDeliveryProgress {
     pub first: PacketId,
     /// The numbers of the messages in flight.
     pub window: Vec<InFlight<u64>>,
-    /// Messages with this number or a higher one wait to be sent.
+    /// Messages with this number or a higher one wait to be sent, unless they are urgent and in flight.
     pub queue_from: u64,
     /// The client's QoS 2 publishes whose PUBREL is awaited.
     pub unreleased: Vec<PacketId>,
@@ -102,12 +102,12 @@ impl Session {
             let number = if queued.saved == 0 { last } else { queued.saved };
             (number, queued.clone().saved_as(number))
         });
-        let mut messages: BTreeMap<_, _> = numbered.collect();
+        let numbered: Vec<_> = numbered.collect();
         let unnumbered = self.queue.iter().filter(|queued| queued.saved == 0).count() as u64;
         let queue_from = self.oldest_queued_number().unwrap_or(last + 1 - unnumbered);
-        let mut numbers = messages.keys();
-        let progress = self.progress(|_| numbers.next().copied().unwrap_or_default(), queue_from);
-        messages.retain(|_, queued| !queued.is_leased());
+        let mut numbers = numbered.iter().map(|(number, _)| *number);
+        let progress = self.progress(|_| numbers.next().unwrap_or_default(), queue_from);
+        let messages = numbered.into_iter().filter(|(_, queued)| !queued.is_leased()).collect();
         SessionProtocolSnapshot {
             progress,
             messages,
@@ -143,10 +143,11 @@ impl Session {
             return Err(InvalidSessionState);
         }
         messages.iter_mut().for_each(|(number, queued)| queued.saved = *number);
+        let entries =
+            progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number))).collect();
         let waiting = messages.split_off(&progress.queue_from);
-        let entries = progress.window.iter().map(|entry| entry.map(|number| messages.remove(&number)));
         let mut session = Session {
-            window: InFlightWindow::restore(progress.first, entries.collect()).ok_or(InvalidSessionState)?,
+            window: InFlightWindow::restore(progress.first, entries).ok_or(InvalidSessionState)?,
             queue: waiting.into_values().collect(),
             unreleased: progress.unreleased.into_iter().collect(),
             numbered,

@@ -10,6 +10,7 @@
 //! A session does not know the subscribers of topics, other sessions or other nodes. The broker does.
 
 pub mod ack_ring;
+mod ahead;
 pub mod alias;
 pub mod frames;
 #[cfg(any(test, fuzzing))]
@@ -22,6 +23,7 @@ pub mod outbox;
 mod overlap;
 mod packed;
 mod paging;
+mod priority;
 mod queue;
 mod reading;
 pub mod saved;
@@ -42,7 +44,7 @@ use std::time::Instant;
 
 use hashbrown::HashSet;
 
-use crate::message::{DeliveryToken, Message, QueuedMessage};
+use crate::message::{DeliveryToken, Message, PublishId, QueuedMessage};
 use crate::sparse::BoxOnWrite;
 use ack_ring::{AckRing, AckSlot, OwedAck};
 use frames::{PublishFrames, SubscriberCopyOptions, UnsendablePacket, append_queued};
@@ -50,6 +52,7 @@ pub use limits::SessionLimits;
 use outbound_alias::{OutboundAliases, TopicAliasUse};
 use outbox::Outbox;
 pub use packed::{PackedSessionProgress, PackedSessionQueue};
+pub use priority::LatestOnly;
 use queue::SessionQueue;
 pub use reading::MessageSource;
 pub use sent::SentPacketCounts;
@@ -404,6 +407,9 @@ impl Session {
         frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
     ) -> SessionDeliveryOutcome {
+        if let (MessageSource::Ahead, Some(publish)) = (source, frames.publish()) {
+            return self.deliver_ahead(publish, frames, delivery);
+        }
         let qos = frames.application().qos.min(delivery.qos);
         match self.intercept_seen_or_skipped(source, frames, qos, &delivery) {
             Some(delivered) => delivered,
@@ -623,7 +629,10 @@ impl Session {
     ) -> SessionDeliveryOutcome {
         let message = frames.message().clone();
         let queued = QueuedMessage::new(message, qos, delivery.retain, delivery.identifiers);
-        let queued = queued.with_token(delivery.token);
+        let mut queued = queued.with_token(delivery.token);
+        if let Some(latest) = frames.latest_only.filter(|_| delivery.token.is_none()) {
+            queued = self.replace_older(queued, latest);
+        }
         let limits = &self.limits;
         let is_full = |queue: &SessionQueue| {
             queue.len() >= limits.max_queued_messages
@@ -638,7 +647,11 @@ impl Session {
         let publish = queued.message.publish.filter(|_| queued.token.is_none());
         self.queue.allocate().push(queued);
         self.note(publish);
-        SessionDeliveryOutcome::Queued
+        // The queue may only be waiting for a block, which an urgent message need not.
+        match publish.is_some_and(PublishId::is_urgent) && self.handle_outbox_written(frames.now()) {
+            true => SessionDeliveryOutcome::Sent,
+            false => SessionDeliveryOutcome::Queued,
+        }
     }
 
     /// Removes the queued messages for which `take` returns `true`. Returns them in order.
@@ -710,10 +723,15 @@ impl Session {
             if !self.window.has_room(receive_maximum, max_bytes) {
                 return;
             }
-            let Some(queued) = self.queue.if_allocated().and_then(|queue| queue.pop(now, &mut self.expired))
-            else {
-                return;
-            };
+            let Some(queued) = self.pop_next() else { return };
+            if queued.message.is_expired(now) {
+                self.expired += 1; // [MQTT-3.3.2-5]
+                queued.consume();
+                continue;
+            }
+            if self.queue.skips_as_replaced(&queued) {
+                continue;
+            }
             let packet_id = self.window.push(queued.clone());
             self.forget_stale_session_id(packet_id);
             if !self.append(&queued, packet_id, false, negotiated, now) {

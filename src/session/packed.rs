@@ -64,6 +64,8 @@ impl Session {
             && window.len() == 0
             && *sent == SentPacketCounts::default()
             && queue.may_pack()
+            // A packed queue is sealed, after which the newest message of each topic cannot be found again.
+            && queue.order.newest.is_none()
             && queue.iter().all(|queued| queued.token.is_none())
             && saved.matches_queue(queue)
             && self.has_seen_only_queued()

@@ -95,7 +95,9 @@ impl Session {
             return None;
         }
         let fetcher = queue.fetcher.get_or_insert_with(|| blocks.fetchers.join());
-        queue.backlog.poll_load(0, fetcher.share_of_window(blocks.budget().window_bytes()))
+        let window = fetcher.share_of_window(blocks.budget().window_bytes());
+        let urgent = queue.order.awaited_urgent().and_then(|number| queue.backlog.poll_load(number, 1));
+        urgent.or_else(|| queue.backlog.poll_load(0, window))
     }
 
     /// Takes the messages of a run that the client is to get, and sends the first. Returns `false` if the run is not

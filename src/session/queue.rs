@@ -5,6 +5,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use super::priority::QueueOrder;
 use crate::backlog::{Backlog, BacklogEntry, BacklogLoadShare, EncodedDelivery, MessageStub};
 use crate::codec::packet::QoS;
 use crate::machine::clock::InstantWallConverter;
@@ -14,12 +15,13 @@ use crate::sparse::ConstDefault;
 /// How often a full queue is searched for expired messages.
 const EXPIRED_MESSAGE_PURGE_EVERY: Duration = Duration::from_secs(1);
 
-/// A first-in, first-out queue. The session limits its size.
+/// The messages in the order of their arrival. The session limits their number, and [chooses](super::priority) the next one.
 #[derive(Debug, Default)]
 pub struct SessionQueue {
     pub(super) backlog: Backlog<QueuedMessage>,
     /// Set while the client is connected and has runs.
     pub(super) fetcher: Option<BacklogLoadShare>,
+    pub(super) order: QueueOrder,
     purged_at: Option<Instant>,
     /// The numbers of messages that were removed or sealed, but not from the front.
     removed: Vec<u64>,
@@ -31,6 +33,7 @@ impl ConstDefault for SessionQueue {
     const EMPTY: &'static SessionQueue = &SessionQueue {
         backlog: Backlog::new(),
         fetcher: None,
+        order: QueueOrder::NEW,
         purged_at: None,
         removed: Vec::new(),
         notes_removed: false,
@@ -110,17 +113,20 @@ impl SessionQueue {
         expired.len() as u64
     }
 
-    /// Removes and returns the oldest message, unless that has to be loaded first. Expired ones are dropped, and counted
-    /// in `expired` [MQTT-3.3.2-5].
-    pub fn pop(&mut self, now: Instant, expired: &mut u64) -> Option<QueuedMessage> {
-        loop {
-            let message = self.backlog.pop()?;
-            if !message.message.is_expired(now) {
-                return Some(message);
-            }
-            *expired += 1;
-            message.consume();
+    /// Removes and returns the oldest message, unless that has to be loaded first.
+    #[inline]
+    pub fn pop_front(&mut self) -> Option<QueuedMessage> {
+        let oldest = self.backlog.pop()?;
+        self.order.passed = self.order.passed.max(oldest.saved);
+        if self.backlog.is_empty() {
+            self.order.newest = None;
         }
+        Some(oldest)
+    }
+
+    /// See [`Backlog::remove`].
+    pub fn remove(&mut self, number: u64) -> Option<Option<QueuedMessage>> {
+        self.backlog.remove(number).inspect(|removed| self.note_removed(removed))
     }
 }
 
@@ -139,6 +145,11 @@ impl BacklogEntry for QueuedMessage {
 
     fn is_loaded(&self) -> bool {
         self.is_loaded
+    }
+
+    #[inline]
+    fn is_urgent(&self) -> bool {
+        self.message.publish.is_some_and(PublishId::is_urgent) && self.token.is_none()
     }
 
     /// A message of a shared subscription stays in memory, because it may have to go to another member at any time.

@@ -19,6 +19,8 @@ use crate::message::{PublishId, QueuedMessage};
 pub enum MessageSource {
     /// The stream of its origin to this node, or a publisher on this node.
     Route,
+    /// The early copy of an urgent publish, which its stream brings again.
+    Ahead,
     /// A reply to a read.
     Reader,
     /// A stale session.
@@ -30,7 +32,8 @@ pub enum MessageSource {
 pub struct PortableSessionPositions {
     parts: Vec<SessionCatchUpRange>,
     had: Vec<(u64, u64)>,
-    /// The numbers of further publishes that the session has had, by origin. Only earlier releases write any.
+    /// The numbers of further publishes that the session has had, by origin. This release writes only the urgent ones that the
+    /// session has taken ahead.
     seen: Vec<(u64, Vec<u64>)>,
     /// See [`Session::skip_possibly_used_packet_ids`].
     avoids_ids: bool,
@@ -77,8 +80,12 @@ impl Session {
             return None;
         }
         let publish = frames.publish()?;
-        match (source, self.classify_arrival(publish), qos) {
-            _ if self.has_had(publish) => Some(SessionDeliveryOutcome::Known),
+        let verdict = self.classify_arrival(publish);
+        let is_last_copy =
+            source == MessageSource::Route && self.positions().is_none_or(|it| !it.is_behind(publish.origin));
+        let was_ahead = self.has_taken_ahead(publish, is_last_copy);
+        match (source, verdict, qos) {
+            _ if was_ahead || self.has_had(publish) => Some(SessionDeliveryOutcome::Known),
             // A copy with QoS 0 waits for nothing, and nothing is read for it.
             (MessageSource::Route, PublishArrivalVerdict::Has, _)
             | (MessageSource::Reader, _, QoS::AtMostOnce) => Some(SessionDeliveryOutcome::Known),
@@ -109,6 +116,7 @@ impl Session {
     /// queue of `other`. The queue may then have up to twice the messages and bytes that the limits allow. `claim` is
     /// that of the last owner: the session reads what the streams to that node have, too.
     pub fn absorb(&mut self, mut other: Session, claim: u64) {
+        self.keep_declined(&other);
         let known = self.publishes();
         let is_read = |session: &Session, publish: PublishId| {
             let mut parts = session.positions().into_iter().flat_map(SessionCatchUpPositions::parts);
@@ -162,14 +170,16 @@ impl Session {
         PortableSessionPositions {
             parts,
             had,
-            seen: Vec::new(),
+            seen: self.elsewhere.as_ref().map(|it| it.ahead.export()).unwrap_or_default(),
             avoids_ids: self.window.has_id_skip_pending(),
         }
     }
 
     /// Returns the positions that this owner needs after a restart, if it needs any.
     pub(super) fn saved_positions(&self) -> Option<PortableSessionPositions> {
-        self.positions().map(|_| self.export_positions(&mut SessionCatchUpRange::default(), &[]))
+        let has_any =
+            self.positions().is_some() || self.elsewhere.as_ref().is_some_and(|it| !it.ahead.is_empty());
+        has_any.then(|| self.export_positions(&mut SessionCatchUpRange::default(), &[]))
     }
 
     /// Notes that the session continues from the replica of a lost node. `own` is the part of that node. It may have
@@ -192,8 +202,10 @@ impl Session {
         let seen = seen.into_iter().flat_map(|(origin, numbers)| {
             numbers.into_iter().map(move |number| PublishId { origin, number })
         });
-        let seen: PublishSet = seen.collect();
-        if !is_stale && !seen.is_empty() {
+        let (urgent, seen): (Vec<_>, Vec<_>) = seen.filter(|_| !is_stale).partition(|it| it.is_urgent());
+        urgent.into_iter().for_each(|it| self.elsewhere.get_or_insert_default().ahead.insert(it));
+        let seen = PublishSet::from_iter(seen);
+        if !seen.is_empty() {
             self.start_tracking_publish_ids();
             self.add_seen_publishes(&seen);
         }
@@ -206,6 +218,7 @@ impl Session {
 
     /// Takes over what the holding `former` has passed over. See [`SessionCatchUpPositions::keep_passed_over`].
     pub fn keep_passed_over(&mut self, former: &mut Session, descends: bool) {
+        self.keep_declined(former);
         if let Some(former) = former.with_positions(std::mem::take) {
             self.elsewhere.get_or_insert_default().positions.keep_passed_over(former, descends);
             self.drop_moved_state_if_empty();
@@ -220,7 +233,7 @@ impl Session {
                 && [last, &queued].iter().all(|it| it.token.is_none() && it.identifiers().len() == 1)
                 && last.identifiers() < queued.identifiers()
         });
-        if is_further_copy || publish.is_none_or(|publish| !self.has_had(publish)) {
+        if is_further_copy || publish.is_none_or(|it| !self.has_taken_ahead(it, false) && !self.has_had(it)) {
             self.note(publish);
             // Until now the message belonged to another session, so its number on disk does not count.
             self.force_enqueue_copies(queued.saved_as(0));

@@ -206,13 +206,21 @@ impl Session {
         progress.window.truncate(numbered);
         let mut removed = self.queue.if_allocated().map(SessionQueue::take_removed).unwrap_or_default();
         let is_changed = saved.progress.as_ref() != Some(&progress);
-        if is_changed {
-            // Numbers rise from the front of the window to the end of the queue.
-            let in_flight: Vec<u64> = progress.in_flight().collect();
+        if is_changed || !removed.is_empty() {
+            let mut in_flight: Vec<u64> = progress.in_flight().collect();
+            in_flight.sort_unstable();
+            // An urgent message in flight may have a higher number than those that wait.
+            let former = saved.progress.replace(progress.clone());
+            removed.extend(
+                former
+                    .iter()
+                    .flat_map(SessionDeliveryProgress::in_flight)
+                    .filter(|it| *it >= progress.queue_from),
+            );
+            removed.retain(|it| in_flight.binary_search(it).is_err());
             removed.extend(
                 saved.singles.range(..progress.queue_from).filter(|it| in_flight.binary_search(it).is_err()),
             );
-            saved.progress = Some(progress.clone());
         }
         removed.retain(|number| saved.singles.remove(number));
         removed.append(&mut saved.replaced);

@@ -8,16 +8,18 @@
 use std::collections::BTreeSet;
 
 use super::Session;
+use super::ahead::PublishesAhead;
 use super::seen_publishes::SeenPublishes;
 use crate::backlog::{MessageRun, PublishSet};
 use crate::codec::packet::{PacketId, ReasonCode};
 use crate::custody::SessionCatchUpPositions;
 use crate::message::PublishId;
 
-/// The state of a session that has been on other nodes. Most sessions have none.
+/// The state of a session that has been on other nodes, or is ahead of a stream. Most sessions have none.
 #[derive(Debug, Default)]
 pub(super) struct MovedSessionState {
     pub positions: SessionCatchUpPositions,
+    pub ahead: PublishesAhead,
     /// The publishes that the session has had. They are noted while they may come a second time.
     seen: Option<SeenPublishes>,
     /// The identifiers under which a twin has sent QoS 2 publishes. PUBREL is sent, and PUBCOMP is awaited.
@@ -26,7 +28,7 @@ pub(super) struct MovedSessionState {
 
 impl MovedSessionState {
     pub fn has_only_seen_publishes(&self) -> bool {
-        self.positions.is_empty() && self.unreleased.is_empty()
+        self.positions.is_empty() && self.unreleased.is_empty() && self.ahead.is_empty()
     }
 }
 

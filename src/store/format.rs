@@ -34,7 +34,7 @@ impl DataDirLayout {
         let has_segments = has_finished_segments(&names);
         let layout = match names.iter().any(|name| name == STATE_FORMAT_FILE).then(|| RedbFile::open(disk)) {
             None => DataDirLayout::Nothing,
-            Some(Ok(file)) if file.format == STORE_FORMAT_VERSION => return Ok(DataDirLayout::Current),
+            Some(Ok(file)) if file.format >= STORE_FORMAT_VERSION => return Ok(DataDirLayout::Current),
             Some(Ok(file)) => DataDirLayout::Old(file),
             Some(Err(StoreError::Damaged { reason, .. })) if has_segments => {
                 damage.push(disk.damage(
@@ -134,7 +134,12 @@ fn repair(disk: &DataDirIo) -> Result<(), StoreError> {
         &disk.dir.unused_file_name(&format!("{STATE_FORMAT_FILE}.{DAMAGED_FILE_SUFFIX}")),
         &content,
     )?;
-    write_format(disk, REPAIRED_STATE_FORMAT_FILE, STORE_FORMAT_VERSION)?;
+    replace_format(disk, STORE_FORMAT_VERSION)
+}
+
+/// Replaces the file `state` by one that names this format.
+pub(super) fn replace_format(disk: &DataDirIo, format: u32) -> Result<(), StoreError> {
+    write_format(disk, REPAIRED_STATE_FORMAT_FILE, format)?;
     disk.files()
         .rename(REPAIRED_STATE_FORMAT_FILE, STATE_FORMAT_FILE)
         .map_err(disk.failed("write", STATE_FORMAT_FILE))

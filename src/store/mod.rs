@@ -45,7 +45,9 @@ pub use identity::{KnownPeer, LastIncarnationState, MemberDiscoveryHints, Stored
 pub use key::StoreKey;
 pub use membership::{COOKIE_FILE, JOIN_NONCE_FILE, StoredMembership};
 pub use packed_map::{PackedMap, PackedMapEntry};
-pub(crate) use redb_file::STORE_FORMAT_VERSION as STATE_FORMAT;
+pub(crate) use redb_file::{
+    STORE_FORMAT_VERSION as STATE_FORMAT, STORE_FORMAT_WITH_URGENT as STATE_FORMAT_WITH_URGENT,
+};
 pub use state_file::StateFile;
 
 /// The reason why a data directory cannot be used.

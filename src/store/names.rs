@@ -4,7 +4,7 @@
 pub(super) const STATE_FORMAT_FILE: &str = "state";
 /// Exists while the segments are created, migrated or deleted. Then they are incomplete, and worth nothing.
 pub(super) const UNFINISHED_STATE_MARKER_FILE: &str = "state.new";
-/// Replaces a damaged [`STATE_FORMAT_FILE`].
+/// Replaces a damaged or outdated [`STATE_FORMAT_FILE`].
 pub(super) const REPAIRED_STATE_FORMAT_FILE: &str = "state.mended";
 /// States how far the log reaches.
 pub(super) const LOG_EXTENT_FILE: &str = "state.extent";

@@ -11,8 +11,10 @@ use super::disk::DataDirIo;
 use super::names::STATE_FORMAT_FILE;
 use super::overlay::CopyOnWriteFile;
 
-/// The format that is written, and the highest that can be read.
+/// The format of a new state.
 pub(crate) const STORE_FORMAT_VERSION: u32 = 2;
+/// The format once urgent messages may have overtaken others in stored sessions. It is the highest that can be read.
+pub(crate) const STORE_FORMAT_WITH_URGENT: u32 = 3;
 const REDB_METADATA_TABLE: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
 /// The memory for recently used pages. It is small, because values are read only once.
 const REDB_CACHE_BYTES: usize = 8 << 20;
@@ -21,7 +23,7 @@ const REDB_CACHE_BYTES: usize = 8 << 20;
 pub(super) struct RedbFile {
     disk: DataDirIo,
     database: Database,
-    /// 1 or [`STORE_FORMAT_VERSION`].
+    /// From 1 to [`STORE_FORMAT_WITH_URGENT`].
     pub format: u32,
 }
 
@@ -46,8 +48,8 @@ impl RedbFile {
         })?;
         match format {
             0 => Err(StoreError::Damaged { path, reason: "it states no format".to_owned() }),
-            1..=STORE_FORMAT_VERSION => Ok(RedbFile { disk: disk.clone(), database, format }),
-            found => Err(StoreError::TooNew { path, found, known: STORE_FORMAT_VERSION }),
+            1..=STORE_FORMAT_WITH_URGENT => Ok(RedbFile { disk: disk.clone(), database, format }),
+            found => Err(StoreError::TooNew { path, found, known: STORE_FORMAT_WITH_URGENT }),
         }
     }
 

@@ -20,6 +20,7 @@ use super::disk::{DataDirIo, FsyncMode};
 use super::engine::StoreWriteEngine;
 use super::format::{self, DataDirLayout};
 use super::names::STATE_FORMAT_FILE;
+use super::redb_file::STORE_FORMAT_WITH_URGENT;
 use super::{DataDir, StoreChanges, StoreCorruption, StoreError, StoreTable};
 
 /// The state that a node keeps. `write`, `tidy` and `for_each` exclude each other. No other method waits for them.
@@ -35,6 +36,8 @@ pub struct StateFile {
     segment_bytes: AtomicU64,
     block_bytes: AtomicU64,
     wants_tidy: AtomicBool,
+    /// Whether [`StateFile::allow_urgent_messages`] has succeeded.
+    allows_urgent: AtomicBool,
 }
 
 impl StateFile {
@@ -57,6 +60,7 @@ impl StateFile {
             segment_bytes: AtomicU64::new(0),
             block_bytes: AtomicU64::new(0),
             wants_tidy: AtomicBool::new(false),
+            allows_urgent: AtomicBool::new(false),
         };
         state.with_engine(StoreWriteEngine::recover)?;
         Ok(state)
@@ -97,6 +101,18 @@ impl StateFile {
     /// The block is damaged, or its file cannot be read.
     pub fn read_block(&self, id: u64) -> Result<Option<Bytes>, StoreError> {
         self.blocks.read(&self.disk, id)
+    }
+
+    /// Raises the format, so that no release opens the state that would misread sessions with urgent messages.
+    ///
+    /// # Errors
+    /// The disk is full or fails.
+    pub fn allow_urgent_messages(&self) -> Result<(), StoreError> {
+        if !self.allows_urgent.load(Ordering::Relaxed) {
+            format::replace_format(&self.disk, STORE_FORMAT_WITH_URGENT)?;
+            self.allows_urgent.store(true, Ordering::Relaxed);
+        }
+        Ok(())
     }
 
     /// Makes all of the changes, or none. When this returns, they are on disk, like all before. After an error it is not known

@@ -7,6 +7,7 @@
 mod character;
 mod filter;
 mod filter_index;
+mod filter_list;
 pub(crate) mod level_hash;
 pub(crate) mod level_tree;
 mod name;
@@ -17,6 +18,8 @@ pub use character::check_name;
 pub use character::discouraged_character;
 pub use filter::{FilterError, Level, TopicFilter};
 pub(crate) use filter_index::{FilterIndex, NodeId};
+#[doc(hidden)]
+pub use filter_list::LiveFilterList;
 pub use name::{Topic, TopicError};
 pub use share::{ShareName, SubscriptionFilter};
 

@@ -4,6 +4,9 @@ use rumormq::config::{Config, RuleConfig, TopicFilter};
 use rumormq::emulation::NetworkProfile;
 use support::random::Random;
 
+/// A steady, a slow, a moving and a sleeping device.
+pub const LATEST_ONLY: [usize; 4] = [0, 3, 5, 7];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
     /// The operator also causes the [rare faults](crate::operator::Step::rare).
@@ -39,13 +42,17 @@ pub enum Feature {
     Decisions,
     /// The addresses of the nodes change.
     Leases,
+    /// Broadcasts, announcements, jobs, records and the messages for half of the devices are `urgent`.
+    Urgent,
+    /// The messages for the devices in [`LATEST_ONLY`] are `latest_only`, and so are jobs and records, which must all arrive.
+    LatestOnly,
     /// The nodes are on the network with this name, and devices publish only as much as it can carry.
     Network(&'static str),
 }
 
 impl Feature {
     /// Each feature, with the share of the seeds that have it.
-    const SHARES: [(Feature, f64); 16] = [
+    const SHARES: [(Feature, f64); 18] = [
         (Feature::RareFaults, 0.7),
         (Feature::Sink, 0.25),
         (Feature::Delayed, 0.35),
@@ -62,6 +69,8 @@ impl Feature {
         (Feature::Histories, 0.3),
         (Feature::Decisions, 0.5),
         (Feature::Leases, 0.2),
+        (Feature::Urgent, 0.35),
+        (Feature::LatestOnly, 0.25),
     ];
 
     /// Returns the features of a seed.
@@ -113,6 +122,8 @@ impl Feature {
                 session.max_inflight = 4.try_into().expect("not 0");
                 config.extras.max_delayed_messages = 6;
             }
+            Feature::Urgent => config.urgent = filters(&["all", "status/+"], &[1, 3, 4, 6, 7, 9]),
+            Feature::LatestOnly => config.latest_only = filters(&[], &LATEST_ONLY),
             Feature::Edges => crate::boxes::configure_hub(config),
             Feature::FlawedWorkers => {
                 config.queue.push(
@@ -125,4 +136,11 @@ impl Feature {
             _ => {}
         }
     }
+}
+
+/// Returns these filters, with those for the inboxes of some devices, and for all groups, queues, histories and rules.
+fn filters(topics: &[&str], devices: &[usize]) -> Vec<TopicFilter> {
+    let topics = topics.iter().chain(&["jobs", "tasks", "orders", "rows", "farm/+"]).map(|it| it.to_string());
+    let all = topics.chain(devices.iter().map(|it| format!("inbox/{it}")));
+    all.map(|it| TopicFilter::parse(&it).expect("a filter")).collect()
 }

@@ -58,6 +58,7 @@ mod networks;
 mod newcomers;
 mod nodes;
 mod operator;
+mod priorities;
 mod queues;
 mod readers;
 mod readings;

@@ -20,7 +20,7 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::{ApiView, HandlerState};
 use crate::admin::view::{AppliedView, ApplyRequest, ConfigView, Missing};
 use crate::broker::ClusterConfigRevision;
-use crate::config::{COMMON_TEXT_MAX, TextChanges, merged, without_secrets};
+use crate::config::{COMMON_TEXT_MAX, CommonConfig, TextChanges, merged, without_secrets};
 
 /// The longest name of an author, in characters.
 const CONFIG_AUTHOR_CHARS_MAX: usize = 100;
@@ -93,6 +93,7 @@ pub(super) async fn replace(
             difference,
             removes: changes.removed.clone(),
             deletes: reviser.deletions(&draft.text),
+            warnings: CommonConfig::parse("", &draft.text).0.warnings(),
             missing: Vec::new(),
         };
         if dry_run || former == draft.text && lost.is_empty() {

@@ -132,6 +132,9 @@ pub struct AppliedView {
     /// The stored data that the change deletes, each with the time for which that waits.
     #[serde(default)]
     pub deletes: Vec<String>,
+    /// The probable mistakes of the text. It is applied all the same.
+    #[serde(default)]
+    pub warnings: Vec<String>,
     /// The nodes that have not checked the text, or have not confirmed it. They get it as soon as they can be reached.
     pub missing: Vec<Missing>,
 }

@@ -252,7 +252,7 @@ impl MissedRetainedResender {
             PublishArrival::Queued => qos.map_or(last.has_cleared, |it| it > QoS::AtMostOnce),
             PublishArrival::Late | PublishArrival::PutOff => true,
         };
-        let differs = crc32fast::hash(value::payload(shown.as_ref())) != last.checksum;
+        let differs = Some(crc32fast::hash(value::payload(shown.as_ref()))) != last.checksum;
         (is_owed && differs && (shown.is_some() || is_subscriber_visible_tombstone(&latest))).then(|| {
             RetainedCorrection {
                 topic: key.clone(),

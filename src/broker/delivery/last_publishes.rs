@@ -12,8 +12,10 @@ use std::time::Instant;
 use parking_lot::{Mutex, MutexGuard};
 
 use super::{Deliverer, DeliveryCause};
+use crate::backlog::BacklogEntry;
 use crate::broker::client::Client;
-use crate::message::{ApplicationMessage, QueuedMessage};
+use crate::message::{PublishId, QueuedMessage};
+use crate::session::frames::PublishFrames;
 use crate::session::{Session, SessionDeliveryOutcome};
 
 /// The last retained publish of each topic that sessions have got, by client identifier. No other lock is taken under
@@ -35,10 +37,12 @@ pub(super) struct SessionLastRetainedPublishes {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct LastRetainedPublish {
-    pub checksum: u32,
+    /// `None` if either of two publishes may be the last.
+    pub checksum: Option<u32>,
     pub arrival: PublishArrival,
     /// The number of the publish in the session.
     place: u64,
+    is_urgent: bool,
     /// Whether this or an earlier publish has cleared the topic with an empty payload.
     pub has_cleared: bool,
 }
@@ -108,19 +112,26 @@ impl SessionLastRetainedPublishes {
     fn note(
         &mut self,
         session: &Session,
-        (topic, payload): (&str, &[u8]),
+        (topic, payload, is_urgent): (&str, &[u8], bool),
         number: u64,
         arrival: PublishArrival,
     ) {
         let place = if number == 0 { session.last_number() + 1 } else { number };
-        let new =
-            LastRetainedPublish { checksum: crc32fast::hash(payload), arrival, place, has_cleared: false };
+        let checksum = Some(crc32fast::hash(payload));
+        let new = LastRetainedPublish { checksum, arrival, place, is_urgent, has_cleared: false };
         let last = self.topics.entry(topic.as_bytes().into()).or_insert(new);
         let has_cleared = last.has_cleared || payload.is_empty();
         let is_last = match (last.arrival, arrival) {
             (_, PublishArrival::PutOff) => true,
             (PublishArrival::PutOff, _) => {
                 session.positions().is_none_or(|it| it.behind().is_empty()) && number == 0
+            }
+            // An urgent publish may overtake an ordinary one of its topic, such as a correction.
+            _ if last.is_urgent != is_urgent && (is_urgent || place < last.place) => {
+                last.checksum = checksum.filter(|_| checksum == last.checksum);
+                (last.arrival, last.is_urgent, last.place) =
+                    (PublishArrival::Late, false, place.max(last.place));
+                false
             }
             (PublishArrival::Late, PublishArrival::Queued) if last.checksum == new.checksum => false,
             _ => last.place <= place,
@@ -130,7 +141,8 @@ impl SessionLastRetainedPublishes {
 
     fn note_queued<'a>(&mut self, session: &Session, messages: impl Iterator<Item = &'a QueuedMessage>) {
         for it in messages.filter(|it| is_retained(it)) {
-            self.note(session, (it.message.topic(), it.message.payload()), it.saved, PublishArrival::Queued);
+            let publish = (it.message.topic(), &it.message.payload()[..], it.is_urgent());
+            self.note(session, publish, it.saved, PublishArrival::Queued);
         }
     }
 }
@@ -173,11 +185,16 @@ impl Deliverer {
         &self,
         client: &Arc<Client>,
         session: &Session,
-        message: &ApplicationMessage<'_>,
+        frames: &PublishFrames<'_>,
         outcome: (DeliveryCause<'_>, SessionDeliveryOutcome),
         now: Instant,
     ) {
-        let (last, publish) = (&self.corrections.last, (message.topic.as_str(), message.payload));
+        let (last, message) = (&self.corrections.last, frames.application());
+        let is_urgent = frames.publish().is_some_and(PublishId::is_urgent);
+        let publish = (message.topic.as_str(), message.payload, is_urgent);
+        if is_urgent && session.has_queue_to_send() && !last.lock().contains_key(client.id()) {
+            self.note_retained_in_queue(client, session, now);
+        }
         let arrival = match outcome {
             (_, SessionDeliveryOutcome::PassedOver) => PublishArrival::PutOff,
             (DeliveryCause::Late(..), SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued) => {

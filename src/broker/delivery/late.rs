@@ -58,6 +58,8 @@ impl Deliverer {
         let delivered = queued.message.with_application(|application| {
             let mut frames = PublishFrames::new(application, batch.now);
             frames.set_message(Some(queued.message.clone()));
+            // The messages of a stale session may be older than those that wait.
+            frames.latest_only = self.latest_only(topic, false).filter(|_| source == MessageSource::Reader);
             self.deliver_copy(client, state, &all, DeliveryCause::Late(source, queued), &mut frames, batch)
         });
         matches!(

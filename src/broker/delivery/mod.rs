@@ -32,7 +32,9 @@ use crate::message::{ApplicationMessage, DeliveryToken, Message, PublishId, Queu
 use crate::router::{CombinedSubscriptionOptions, MatchOptions, MatchedLocalSubscriber, MatchedReceivers};
 use crate::rules::RuleEvent;
 use crate::session::frames::PublishFrames;
-use crate::session::{DeliveryOptions, DropReason, MessageSource, Session, SessionDeliveryOutcome};
+use crate::session::{
+    DeliveryOptions, DropReason, LatestOnly, MessageSource, Session, SessionDeliveryOutcome,
+};
 use crate::topic::Topic;
 pub use corrector::MissedRetainedResender;
 use late::keep_skipped_at_origin;
@@ -44,12 +46,25 @@ pub(super) use stored::{CachedReadAccess, JobOrRecordAccess, QueueOrHistorySubsc
 pub(crate) enum DeliveryCause<'a> {
     /// The message is being published.
     Live,
+    /// The message is urgent, and has come ahead of its origin's stream.
+    Ahead,
     /// The message was there before the subscription. It is sent with the retain flag ([MQTT-3.3.1-8] of 3.1.1).
     Retained,
     /// The client is chosen for a shared subscription, if the function accepts its session for the copy's QoS.
     Shared(&'a Arc<DeliveryToken>, fn(&Session, QoS) -> bool),
     /// Another node had this message for the session.
     Late(MessageSource, &'a QueuedMessage),
+}
+
+/// The way on which a publish has come to this node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PublishArrivalPath {
+    /// From a publisher on this node.
+    Local,
+    /// In the stream of its origin, or with QoS 0.
+    Forwarded,
+    /// As the early copy of an urgent forward.
+    Ahead,
 }
 
 /// The reason why a session is not given a message.
@@ -112,7 +127,7 @@ impl Deliverer {
     pub(crate) fn deliver(
         &self,
         application: &ApplicationMessage<'_>,
-        publish: Option<PublishId>,
+        (publish, path): (Option<PublishId>, PublishArrivalPath),
         matches: &MatchedReceivers<Subscriber>,
         batch: &mut FlushAndMetricsBatch,
     ) -> Option<Arc<Message>> {
@@ -122,20 +137,28 @@ impl Deliverer {
         let mut frames = PublishFrames::new(application, batch.now);
         if let Some(publish) = publish {
             frames.set_publish_id(publish);
+            frames.latest_only = self.latest_only(application.topic, path == PublishArrivalPath::Local);
         }
+        let cause =
+            if path == PublishArrivalPath::Ahead { DeliveryCause::Ahead } else { DeliveryCause::Live };
         for local in &matches.locals {
             let client = &local.subscriber.0;
             if !local.identifiers.is_empty() && is_for_urgent_session(client, &local.identifiers) {
                 continue;
             }
             match client.lock_without_unpacking() {
-                Ok(state) => {
-                    _ = self.deliver_copy(client, state, local, DeliveryCause::Live, &mut frames, batch)
-                }
-                Err(sleeper) => self.deliver_to_packed_session(sleeper, local, &mut frames, batch),
+                Ok(state) => _ = self.deliver_copy(client, state, local, cause, &mut frames, batch),
+                Err(sleeper) => self.deliver_to_packed_session(sleeper, (local, cause), &mut frames, batch),
             }
         }
         frames.take_message()
+    }
+
+    /// Returns how a publish replaces older ones in queues, if its topic is `latest_only`.
+    #[inline]
+    fn latest_only(&self, topic: Topic<'_>, is_local: bool) -> Option<LatestOnly<'_>> {
+        let setting = &self.context.blocks.latest_only;
+        setting.filters.matches(topic.as_str()).then_some(LatestOnly { setting, is_local })
     }
 
     /// Gives a client its copy of a message if it may read it, counts it, and notes that its outbox has to be flushed.
@@ -162,6 +185,12 @@ impl Deliverer {
         let (is_retained, retain) = (application.retain, application.retain && retain_as_published);
         let (retain, token) = match occasion {
             DeliveryCause::Live if !state.record.ended => (retain, None),
+            // With epoch 0, the client only collects messages for a session that is moving here.
+            DeliveryCause::Ahead if state.epoch > 0 && state.record.is_here() => (retain, None),
+            DeliveryCause::Ahead => {
+                frames.publish().inspect(|publish| state.session.decline_ahead(*publish));
+                return Err(DeliverySkipReason::Unfit);
+            }
             DeliveryCause::Retained => (true, None),
             DeliveryCause::Shared(token, is_fit) if state.record.is_here() && is_fit(&state.session, qos) => {
                 (retain, Some(token))
@@ -174,8 +203,10 @@ impl Deliverer {
             DeliveryCause::Live | DeliveryCause::Shared(..) => return Err(DeliverySkipReason::Unfit),
         };
         let delivery = DeliveryOptions { qos: granted, retain, identifiers, token };
+        let had_queue = state.session.queued() > 0;
         let delivered = match occasion {
             DeliveryCause::Late(source, _) => state.session.deliver_from(source, frames, delivery),
+            DeliveryCause::Ahead => state.session.deliver_from(MessageSource::Ahead, frames, delivery),
             _ => state.session.deliver(frames, delivery),
         };
         if state.save_state.is_some() && qos > QoS::AtMostOnce {
@@ -183,17 +214,12 @@ impl Deliverer {
                 state,
                 (qos, token.is_some()),
                 delivered,
-                matches!(occasion, DeliveryCause::Live | DeliveryCause::Shared(..)),
+                matches!(occasion, DeliveryCause::Live | DeliveryCause::Shared(..))
+                    && !(frames.may_reorder() && (delivered != SessionDeliveryOutcome::Sent || had_queue)),
             );
         }
         if is_retained && token.is_none() {
-            self.note_retained(
-                client,
-                &state.session,
-                frames.application(),
-                (occasion, delivered),
-                batch.now,
-            );
+            self.note_retained(client, &state.session, frames, (occasion, delivered), batch.now);
         }
         let mut begins_to_lose = None;
         let (touch, crowded) = match delivered {
@@ -269,14 +295,15 @@ impl Deliverer {
     fn deliver_to_packed_session(
         &self,
         mut guard: PackedSessionGuard<'_>,
-        local: &MatchedLocalSubscriber<Subscriber>,
+        (local, cause): (&MatchedLocalSubscriber<Subscriber>, DeliveryCause<'_>),
         frames: &mut PublishFrames<'_>,
         batch: &mut FlushAndMetricsBatch,
     ) {
         let (client, application) = (&local.subscriber.0, frames.application());
         let (qos, retain) = (application.qos.min(local.qos), application.retain && local.retain_as_published);
         let delivery = DeliveryOptions { qos, retain, identifiers: &local.identifiers, token: None };
-        match (local.restricted || local.identifiers.len() > 1, qos) {
+        let is_special = matches!(cause, DeliveryCause::Ahead) || frames.latest_only.is_some();
+        match (local.restricted || local.identifiers.len() > 1 || is_special && qos > QoS::AtMostOnce, qos) {
             (false, QoS::AtMostOnce) if !self.rules.has_rule_for_event(RuleEvent::DeliveryDropped) => {
                 batch.count_delivered(SessionDeliveryOutcome::Dropped(DropReason::Offline), qos);
             }
@@ -286,7 +313,7 @@ impl Deliverer {
                 batch.note_queued(gate);
                 batch.count_delivered(SessionDeliveryOutcome::Queued, qos);
             }
-            _ => _ = self.deliver_copy(client, guard.wake(), local, DeliveryCause::Live, frames, batch),
+            _ => _ = self.deliver_copy(client, guard.wake(), local, cause, frames, batch),
         }
     }
 }

@@ -6,6 +6,7 @@ use super::PublishPipeline;
 use crate::backlog::trace_publish_identity;
 use crate::broker::client::{Client, ClientState, SenderAwaitingAck, Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::delivery::PublishArrivalPath;
 use crate::broker::persistence::BrokerStorage;
 use crate::cluster::host::{Receipt, WaitingPublisher};
 use crate::cluster::wire::forward::ForwardTargetGroups;
@@ -41,11 +42,12 @@ impl PublishPipeline {
         let reason = if is_matched { ReasonCode::Success } else { ReasonCode::NoMatchingSubscribers };
         // Number the publish before delivering it: sessions that move and reports of losses identify it by that number.
         let (mut publication, mut publish) = (None, None);
+        let urgent = self.context.cluster().and_then(|it| it.streams.begin_if_urgent(application.topic));
         if application.qos != QoS::AtMostOnce
             && let Some(cluster) = self.context.cluster()
             && !(peers.is_empty() && matches.locals.is_empty() && matches.groups.is_empty())
         {
-            let numbered = cluster.streams.next_publication(retained);
+            let numbered = cluster.streams.next_publication(retained, urgent.as_ref());
             let name = cluster.streams.publish_id(numbered);
             trace_publish_identity(name, application.topic.as_str(), application.payload);
             (publication, publish) = (Some(numbered), Some(name));
@@ -58,7 +60,8 @@ impl PublishPipeline {
         // Only a PUBACK may wait for subscribers instead of a save. A PUBREC needs its packet identifier saved anyway.
         batch.waiter = (publisher.is_some() && application.qos == QoS::AtLeastOnce)
             .then_some(WaitingSenderKind::Publisher);
-        let mut message = self.delivery.deliver(application, publish, matches, batch);
+        let mut message =
+            self.delivery.deliver(application, (publish, PublishArrivalPath::Local), matches, batch);
         if batch.has_sealed {
             batch.has_sealed = false;
             self.storage.delay_ack_if_disk_congested(batch);
@@ -91,7 +94,8 @@ impl PublishPipeline {
             cluster.streams.add_self_as_destination(&mut destinations);
         }
         if application.qos == QoS::AtMostOnce {
-            cluster.streams.forward_at_most_once(&destinations, application, retained, batch.now);
+            let publication = cluster.streams.next_publication(retained, urgent.as_ref());
+            cluster.streams.forward_at_most_once(&destinations, application, publication, batch.now);
             return is_matched;
         }
         let waits = destinations.len() as u32 + u32::from(retained.is_some());
@@ -104,7 +108,8 @@ impl PublishPipeline {
         };
         if !destinations.is_empty() {
             let message = message.unwrap_or_else(|| Arc::new(application.to_message().named(publish)));
-            let publication = publication.unwrap_or_else(|| cluster.streams.next_publication(retained));
+            let publication =
+                publication.unwrap_or_else(|| cluster.streams.next_publication(retained, urgent.as_ref()));
             let stored_for = match publisher.zip(slot) {
                 Some((publisher, slot)) if application.qos == QoS::ExactlyOnce && retained.is_none() => {
                     publisher.save_qos2_packet_id(slot, &destinations)

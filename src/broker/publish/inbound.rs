@@ -8,7 +8,8 @@ use rumormq_gossip::Stamp;
 use super::PublishPipeline;
 use crate::broker::client::{SenderAwaitingAck, Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::cluster::host::{InboundForwardHandler, Receipt};
+use crate::broker::delivery::PublishArrivalPath;
+use crate::cluster::host::{ForwardCopy, InboundForwardHandler, Receipt};
 use crate::cluster::wire::forward::ForwardRecipients;
 use crate::machine::clock;
 use crate::message::{ApplicationMessage, DeliveryTokenOrigin, PublishId};
@@ -32,12 +33,15 @@ impl InboundForwardHandler for ForwardedPublishReceiver {
         publish: PublishId,
         application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
-        addressees: ForwardRecipients<'_>,
+        (addressees, copy): (ForwardRecipients<'_>, ForwardCopy),
     ) -> bool {
         let Some(publishing) = self.publishing.upgrade() else { return true };
+        let delivered_before = (copy == ForwardCopy::Again).then(|| self.batch.outcome());
         let retained = retained.map(|stamp| {
             let [own, others] = publishing.retained.publishes();
-            publishing.retained.retain_before_replication(application, stamp, self.batch.now);
+            if copy != ForwardCopy::Again {
+                publishing.retained.retain_before_replication(application, stamp, self.batch.now);
+            }
             (stamp, [own, others + 1])
         });
         self.batch.sequence = addressees.sequence;
@@ -50,9 +54,17 @@ impl InboundForwardHandler for ForwardedPublishReceiver {
             )
         });
         if addressees.plain {
-            publishing.delivery.deliver(application, Some(publish), matches, &mut self.batch);
+            let path = match copy {
+                ForwardCopy::Ahead => PublishArrivalPath::Ahead,
+                ForwardCopy::Only | ForwardCopy::Again => PublishArrivalPath::Forwarded,
+            };
+            publishing.delivery.deliver(application, (Some(publish), path), matches, &mut self.batch);
         }
-        if let Some((stamp, _)) = retained.filter(|(_, counts)| *counts != publishing.retained.publishes()) {
+        // After an early copy, only the sessions that have declined it can get an outdated message.
+        if let Some((stamp, counts)) = retained
+            && delivered_before
+                .map_or_else(|| counts != publishing.retained.publishes(), |it| it != self.batch.outcome())
+        {
             publishing.retained.handle_concurrent_publish(application, stamp, self.batch.now);
         }
         let mut stays = true;

@@ -25,6 +25,7 @@ use parking_lot::Mutex;
 
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
+use crate::broker::delivery::PublishArrivalPath;
 use crate::broker::delivery::{Deliverer, DeliveryCause};
 use crate::broker::publish::{PublishPipeline, PublishSource};
 use crate::broker::rules::RuleRunner;
@@ -127,7 +128,12 @@ impl SystemTopics {
         let values = self.look_up_values(&mut state, counts, batch.now);
         drop(state);
         for message in values.of_node().filter_map(message) {
-            self.delivery.deliver(&message, None, &self.router.matches(message.topic, None), batch);
+            self.delivery.deliver(
+                &message,
+                (None, PublishArrivalPath::Local),
+                &self.router.matches(message.topic, None),
+                batch,
+            );
         }
         values.of_cluster().for_each(|value| self.publish_value_cluster_wide(value, batch));
     }

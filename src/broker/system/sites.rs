@@ -2,6 +2,7 @@
 
 use super::SystemTopics;
 use crate::broker::context::FlushAndMetricsBatch;
+use crate::broker::delivery::PublishArrivalPath;
 use crate::codec::packet::QoS;
 use crate::message::ApplicationMessage;
 use crate::topic::Topic;
@@ -23,7 +24,12 @@ impl SystemTopics {
             .map(|it| (it.0.clone(), ""));
         for state in states.iter().filter(|it| !former.contains(it)).cloned().chain(gone) {
             message(&state).inspect(|it| {
-                drop(self.delivery.deliver(it, None, &self.router.matches(it.topic, None), batch))
+                drop(self.delivery.deliver(
+                    it,
+                    (None, PublishArrivalPath::Local),
+                    &self.router.matches(it.topic, None),
+                    batch,
+                ))
             });
         }
     }

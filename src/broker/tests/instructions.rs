@@ -249,7 +249,7 @@ fn receive_forward() -> Round {
         };
         inbound.begin(Instant::now());
         let to = ForwardRecipients::plain(1);
-        inbound.deliver(PublishId { origin: 1, number }, &application, None, to);
+        inbound.deliver(PublishId { origin: 1, number }, &application, None, (to, ForwardCopy::Only));
         inbound.finish();
         subscriber.client.lock().output().recycle();
     })

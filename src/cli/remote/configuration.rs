@@ -94,11 +94,12 @@ impl ConfigChangeFlags {
             )
         };
         let mut answer = send(true, None)?;
-        let AppliedView { revision, removes, deletes, .. } = parse_api_response(&answer)?;
+        let AppliedView { revision, removes, deletes, warnings, .. } = parse_api_response(&answer)?;
         if !removes.is_empty() {
             print_to_stderr(&printable(&format!("rumormq: this removes {}", removes.join(", "))));
         }
         deletes.iter().for_each(|data| print_to_stderr(&printable(&format!("rumormq: this deletes {data}"))));
+        warnings.iter().for_each(|it| print_to_stderr(&printable(&format!("rumormq: warning: {it}"))));
         if !self.dry_run {
             let asks = removes.len() + deletes.len() > 0
                 && !self.yes

@@ -224,7 +224,7 @@ async fn resolve(host: &str) -> Result<Vec<SocketAddr>, String> {
     found.inspect_err(|error| tracing::debug!(%host, %error, "cannot resolve"))
 }
 
-async fn run_dialed_connection(
+pub(super) async fn run_dialed_connection(
     cluster: &Arc<Cluster>,
     address: SocketAddr,
     opened: std::io::Result<UnauthenticatedConnection>,

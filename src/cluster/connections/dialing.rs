@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::NodeName;
 use rumormq_gossip::probe::NetworkConditions;
 
+use super::better_network::seek_better_networks;
 use super::dial_host::{dial_host, dial_missing, dial_node};
 use crate::cluster::network::addresses::MDNS_SEED;
 use crate::cluster::network::dialer::{
@@ -49,6 +50,7 @@ impl DialTimers {
         self.turns.unanswered = transport.dialer().unanswered(|target| match target {
             NodeDialTarget::Member(name) => members.get(name).map(|it| it.status),
             NodeDialTarget::Seed(_) => (!has_links).then_some(SEED_DIAL_STATUS),
+            NodeDialTarget::BetterNetwork(_) => None,
         });
         let mut members = Vec::from_iter(members);
         // On a slow network the first attempt holds the others back, so the links that carry data come first.
@@ -82,6 +84,7 @@ impl DialTimers {
         }
         let is_waiting = lacks_link || is_lacking || is_cut_off && context.has_sites();
         self.seek(cluster, network, now);
+        seek_better_networks(cluster, &mut self.turns, now);
         wakeups::earliest([
             transport.dialer().poll_timeout(now),
             is_waiting.then(|| wakeups::next_waiting_tick(now)),
@@ -149,6 +152,7 @@ impl DialTimers {
         let mut candidates = cluster.transport.locator.book().candidates(&name, address);
         candidates
             .extend(cluster.transport.hints_of(&name).worked.first().filter(|it| !candidates.contains(it)));
+        cluster.context.config.addressing.ranks.sort(&mut candidates);
         let cluster = cluster.clone();
         spawn(async move {
             let is_answered = || cluster.context.is_answered(&name, now);
@@ -178,6 +182,8 @@ impl DialTimers {
 fn class_of(status: DialTargetStatus) -> SendClass {
     match status.urgency {
         DialUrgency::Seed | DialUrgency::Live => SendClass::Control,
-        DialUrgency::Reached | DialUrgency::Dead => SendClass::Background,
+        DialUrgency::Improvable | DialUrgency::Full | DialUrgency::Reached | DialUrgency::Dead => {
+            SendClass::Background
+        }
     }
 }

@@ -8,7 +8,7 @@ use rumormq_gossip::IncarnationId;
 
 use super::deferred_acks::DeferredAcks;
 use crate::cluster::Cluster;
-use crate::cluster::host::{InboundForwardHandler, Receipt};
+use crate::cluster::host::{ForwardCopy, InboundForwardHandler, Receipt};
 use crate::cluster::membership::{Peer, SharedMessageOrigin};
 use crate::cluster::network::link::{LinkError, decode_frame_body};
 use crate::cluster::stream::ForwardAckThrottle;
@@ -47,6 +47,8 @@ struct FrameBatchResult {
     late: u64,
     /// The number to acknowledge, if the batch had letters (frames that the peer repeats until they are confirmed).
     letters: Option<u64>,
+    /// The urgent publish to confirm, if the batch had early copies.
+    ahead: Option<u64>,
     /// Frames to send back on the path by which the batch came.
     answers: Vec<u8>,
 }
@@ -104,7 +106,10 @@ impl FrameHandler {
         now: Instant,
     ) -> Result<bool, LinkError> {
         match frame.kind {
-            kind::FORWARD => self.handle_forward(frame, now)?,
+            kind::FORWARD | kind::FORWARD_AHEAD => self.handle_forward(frame, now)?,
+            kind::FORWARD_AHEAD_ACK => {
+                self.peer.handle_ahead_ack(&self.incarnation_id, decode_frame_body(frame)?, now)
+            }
             kind::FORWARD_ACK => {
                 let ack = ForwardAck::read(frame.body).map_err(|_| LinkError::MalformedFrame(frame.kind))?;
                 self.peer.handle_ack(&self.incarnation_id, ack, now);
@@ -183,9 +188,10 @@ impl FrameHandler {
     pub fn finish(&mut self, now: Instant) -> Vec<u8> {
         self.inbound.finish();
         self.peer.progress.notify();
-        let FrameBatchResult { received, duplicate, acknowledge, late, letters, mut answers } =
+        let FrameBatchResult { received, duplicate, acknowledge, late, letters, ahead, mut answers } =
             std::mem::take(&mut self.turn);
         letters.inspect(|next| append_small_frame(&mut answers, kind::LETTER_ACK, next));
+        ahead.inspect(|publish| append_small_frame(&mut answers, kind::FORWARD_AHEAD_ACK, publish));
         self.peer.counters.received.inc_by(received);
         self.peer.counters.duplicate.inc_by(duplicate);
         self.peer.counters.dropped_overtaken.inc_by(late);
@@ -244,24 +250,46 @@ impl FrameHandler {
         if frame.late {
             inbound.begin_delayed_burst();
         }
-        forward::read(frame.body, now, |place, application, addressees| {
+        let (after, body) = forward::split_ahead(frame)?;
+        forward::read(body, now, |place, application, addressees| {
             let publish = PublishId { origin: *origin, number: place.publication.number };
+            let retained = place.publication.retained;
             // The lock is held until the message is delivered, because the next one may arrive on another path
             // meanwhile.
             let mut received = received.lock();
+            // An early copy that is the next in its stream has overtaken nothing, and counts as the forward itself.
+            let is_expired = || application.expires_at.is_some_and(|at| at <= now);
+            if let Some(after) =
+                after.filter(|_| place.sequence != received.origin_resume_sequence() + 1 || is_expired())
+            {
+                tracing::trace!(?publish, after, last = received.last_urgent(), "an early copy has arrived");
+                if publish.is_urgent()
+                    && received.admit_ahead(place.sequence, publish.number, after)
+                    && !is_expired()
+                {
+                    let plain = ForwardRecipients { shares: &[], ..addressees };
+                    inbound.deliver(publish, application, retained, (plain, ForwardCopy::Ahead));
+                }
+                turn.ahead = Some(received.last_urgent());
+                return Ok(());
+            }
             if place.sequence == 0 {
                 turn.received += 1;
                 match received.admit_at_most_once(*way, publish.number) {
-                    true => _ = inbound.deliver(publish, application, place.publication.retained, addressees),
+                    true => {
+                        _ = inbound.deliver(publish, application, retained, (addressees, ForwardCopy::Only))
+                    }
                     false => turn.late += 1,
                 }
                 return Ok(());
             }
             let before = received.position();
+            let was_ahead = publish.is_urgent() && publish.number <= received.last_urgent();
+            let copy = if was_ahead { ForwardCopy::Again } else { ForwardCopy::Only };
             match received.admit(place.sequence, publish.number) {
                 ForwardSequenceVerdict::Next => {
                     turn.received += 1;
-                    if !inbound.deliver(publish, application, place.publication.retained, addressees) {
+                    if !inbound.deliver(publish, application, retained, (addressees, copy)) {
                         received.note_returned();
                     }
 
@@ -277,7 +305,7 @@ impl FrameHandler {
                         publish,
                         application,
                         None,
-                        ForwardRecipients { plain: false, ..addressees },
+                        (ForwardRecipients { plain: false, ..addressees }, copy),
                     );
                     // This node's stored stream position is already past this message, so the origin stays responsible
                     // for it.
@@ -287,7 +315,7 @@ impl FrameHandler {
                 }
                 ForwardSequenceVerdict::Duplicate | ForwardSequenceVerdict::Overtaken => {
                     turn.acknowledge = true;
-                    turn.duplicate += 1;
+                    turn.duplicate += u64::from(!publish.is_urgent());
                     Ok(())
                 }
                 // A relay may drop frames. The origin notices and sends them again.

@@ -14,6 +14,7 @@ use tokio::sync::Notify;
 use crate::cluster::Cluster;
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::{Link, Peer, RelayedPeers};
+use crate::cluster::network::hop::HopQueue;
 use crate::cluster::network::link::{
     EstablishedStream, Halves, LinkError, LinkHello, LinkPingState, SUPPORTED_PROTOCOLS, TransportHandle,
 };
@@ -99,7 +100,7 @@ impl Cluster {
             handshake,
             proof: Mutex::new(LinkLivenessProof { answered: now, asked: now }),
             carried: RelayedPeers::default(),
-            passing: Mutex::default(),
+            passing: Mutex::new(HopQueue::new(self.context.blocks().latest_only.clone())),
             sent: self.context.counters.sent.clone(),
             congestion: Mutex::default(),
             shortest_round_trip: AtomicU64::new(u64::MAX),

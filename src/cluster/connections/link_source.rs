@@ -156,7 +156,11 @@ impl OutgoingFrameSource {
 impl HopFrameSource for OutgoingFrameSource {
     fn refill(&mut self, now: Instant) -> bool {
         let mut own = Vec::new();
-        if self.link.passing.lock().direct_bytes() < LINK_QUEUE_DIRECT_BYTES_MAX {
+        let queue = self.link.passing.lock();
+        // The peer limits messages with QoS 0 by itself. They must not keep other frames out.
+        let has_room = queue.direct_bytes() - queue.direct_at_most_once_bytes() < LINK_QUEUE_DIRECT_BYTES_MAX;
+        drop(queue);
+        if has_room {
             self.take_own_frames(&mut own, now);
         }
         let carried = self.link.carried.take(self.link.id, now);
@@ -208,9 +212,11 @@ impl WriteReplyExpectation {
         while let Ok(Some((frame, length))) = LinkFrame::parse(frames) {
             match frame.kind {
                 kind::MEMBERSHIP => {}
-                kind::FORWARD_ACK | kind::LETTER_ACK | kind::SHARE_REPORT_ACK | kind::ANSWER => {
-                    content = WriteReplyExpectation::Answers
-                }
+                kind::FORWARD_ACK
+                | kind::FORWARD_AHEAD_ACK
+                | kind::LETTER_ACK
+                | kind::SHARE_REPORT_ACK
+                | kind::ANSWER => content = WriteReplyExpectation::Answers,
                 kind::GOSSIP if !expects_answer(frame) => content = WriteReplyExpectation::Answers,
                 _ => return WriteReplyExpectation::Questions,
             }

@@ -19,7 +19,7 @@ use crate::cluster::Cluster;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Link;
 use crate::cluster::network::hop::{
-    BACKGROUND_STREAM_PROTOCOL, CompressionWindow, HopWrite, HopWriteLimits, HopWriteSize,
+    CompressionWindow, FIVE_STREAMS_PROTOCOL, HopWrite, HopWriteLimits, HopWriteSize,
     NON_URGENT_WRITE_BYTES_MAX, RelayedFrameDedupEncoder, SlowHopWriter,
 };
 use crate::cluster::network::link::{LinkError, RecordSealer, TransportHandle, WriteHalf};
@@ -197,7 +197,8 @@ impl LinkWriter {
                 Box::new(SlowHopWriter::new(self.compression, link.started)?)
             }
         };
-        streams.background.is_open = is_slow && link.protocol >= BACKGROUND_STREAM_PROTOCOL;
+        streams.has_urgent_stream = link.protocol >= FIVE_STREAMS_PROTOCOL;
+        streams.background.is_open = is_slow && link.protocol >= FIVE_STREAMS_PROTOCOL;
         link.has_unsent.store(true, Ordering::Relaxed);
         let write = match self.source.end.clone() {
             RemoteEnd::Peer(_) => self.pack_for_peer(&mut streams, out, now)?,
@@ -291,6 +292,7 @@ impl LinkWriter {
             control: true,
             others: usize::MAX,
             forwards: usize::MAX,
+            urgent_forwards: usize::MAX,
             background: 0,
         })?;
         self.source.count_outdated(write.dropped);

@@ -5,6 +5,7 @@
 //! For example, node A dials node B (`dialing`). When client `sensor` publishes to `room/temp` on A, `link_writer`
 //! sends the frame. On B, `link_reader` gives it to `frame_handler`, which delivers it to B's subscribers.
 
+mod better_network;
 mod deferred_acks;
 mod dial_host;
 mod dialing;

@@ -70,7 +70,7 @@ impl ForwardStreams {
         now: Instant,
     ) {
         let shares = Box::new(ForwardTargetGroups { only: true, list: [share].into() });
-        let publication = self.next_publication(None);
+        let publication = self.next_publication(None, None);
         trace_publish_identity(self.publish_id(publication), message.topic(), message.payload());
         self.forward(Destinations::from_iter([(peer, Some(shares))]), publication, message, receipt, now);
     }

@@ -13,7 +13,7 @@ use crate::backlog::{
 };
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
-use crate::cluster::stream::{ForwardStreamSnapshot, SavedForward};
+use crate::cluster::stream::{ForwardStreamSnapshot, SavedForward, StreamPause};
 use crate::cluster::wire::custody::HeirMessage;
 use crate::cluster::wire::{HEIR_OF_ORIGINS_KEY, origin_id_of, write_origins};
 use crate::machine::clock;
@@ -71,7 +71,7 @@ impl ForwardStreams {
                     stream.forwards_after(0),
                 );
                 self.inherited.lock().paused.insert(peer.name().clone());
-                stream.is_paused = true;
+                stream.pause = Some(StreamPause::All);
                 stream.clear(now, &mut done);
             }
         }
@@ -218,12 +218,20 @@ impl ForwardStreams {
         let waiting = earlier.filter(|(name, stream)| {
             !stream.is_fully_received_by(None) && !stream.is_leftover && name.to != me.name
         });
-        let paused: BTreeSet<NodeName> = waiting.map(|(name, _)| name.to.clone()).collect_set();
-        let former = std::mem::replace(&mut inherited.paused, paused.clone());
+        let mut paused = BTreeMap::new();
+        for (name, stream) in waiting {
+            let pause = if stream.log.may_have_urgent(0) { StreamPause::All } else { StreamPause::Ordinary };
+            paused.entry(name.to.clone()).and_modify(|it| *it = pause.max(*it)).or_insert(pause);
+        }
+        let former = std::mem::replace(&mut inherited.paused, paused.keys().cloned().collect_set());
         drop(inherited);
-        paused.iter().for_each(|name| self.context.peers.find_or_insert(name).pause_stream(true, now));
-        let resumed = former.difference(&paused).filter_map(|name| self.context.peers.find(name));
-        resumed.for_each(|peer| peer.pause_stream(false, now));
+        paused
+            .iter()
+            .for_each(|(name, it)| self.context.peers.find_or_insert(name).pause_stream(Some(*it), now));
+        let resumed = former.iter().filter(|name| !paused.contains_key(*name));
+        resumed
+            .filter_map(|name| self.context.peers.find(name))
+            .for_each(|peer| peer.pause_stream(None, now));
     }
 
     /// Handles an acknowledgement for an inherited stream: the destination has the forwards up to `accepted`, and those

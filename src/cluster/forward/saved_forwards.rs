@@ -192,7 +192,7 @@ impl ForwardStreams {
             }
             (None, Some(SavedForward { publication, message, since })) => {
                 let publication =
-                    PublishNumberAndStamp { number: self.next_publication(None).number, ..publication };
+                    PublishNumberAndStamp { number: self.next_publication(None, None).number, ..publication };
                 peer.stream().push(publication, message, None, None, since);
             }
         }

@@ -11,11 +11,10 @@ use super::publications::PublishNumbering;
 use super::saved_forwards::ForwardPersistenceState;
 use super::sieve::ForwardRouteFilters;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::host::RetainedWrite;
 use crate::cluster::membership::{Destinations, Peer};
 use crate::cluster::stream::InboundStreams;
 use crate::cluster::wakeups::{earliest, next_busy_tick, next_waiting_tick};
-use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery};
+use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
 use crate::custody::StreamRetentionPins;
 use crate::message::ApplicationMessage;
 use crate::router::PeerSet;
@@ -55,10 +54,9 @@ impl ForwardStreams {
         &self,
         destinations: &Destinations,
         application: &ApplicationMessage<'_>,
-        retained: Option<RetainedWrite>,
+        publication: PublishNumberAndStamp,
         now: Instant,
     ) {
-        let publication = self.next_publication(retained);
         for (peer, shares) in destinations {
             peer.forward_at_most_once(publication, application, shares.as_deref(), now);
         }

@@ -290,6 +290,17 @@ pub type FinishArrival = Box<dyn FnOnce(&[u64]) + Send>;
 #[error("the peer sent a malformed session")]
 pub struct MalformedSession;
 
+/// Which copy of a forward has arrived.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ForwardCopy {
+    /// The forward itself, of which no early copy has come.
+    Only,
+    /// The early copy of an urgent forward. Only plain subscriptions get it.
+    Ahead,
+    /// The forward itself, after its early copy.
+    Again,
+}
+
 /// Handles the forwards of one link.
 pub trait InboundForwardHandler: Send {
     /// Begins a turn: a series of deliveries from the link, which `finish` ends.
@@ -302,7 +313,7 @@ pub trait InboundForwardHandler: Send {
         publish: PublishId,
         application: &ApplicationMessage<'_>,
         retained: Option<Stamp>,
-        addressees: ForwardRecipients<'_>,
+        addressees: (ForwardRecipients<'_>, ForwardCopy),
     ) -> bool;
 
     /// Notes that the origin waits until persistent sessions have acknowledged their messages, or these are written.

@@ -30,7 +30,7 @@ use crate::cluster::network::link_state::LinkQualityGauge;
 use crate::cluster::observe::ForwardCounters;
 use crate::cluster::sites::WaitFor;
 use crate::cluster::stream::{
-    Forward, ForwardBudget, ForwardLimits, ForwardStream, OutgoingForward, OutgoingStreamFrame,
+    Forward, ForwardBudget, ForwardLimits, ForwardStream, OutgoingForward, OutgoingStreamFrame, StreamPause,
     UnroutedForwardFilter,
 };
 use crate::cluster::wakeups::{AsyncCondvar, earliest, next_busy_tick, next_waiting_tick};
@@ -43,7 +43,9 @@ use crate::cluster::wire::{
     kind,
 };
 use crate::machine::clock;
-use crate::message::{ApplicationMessage, DeliveryTokenOrigin, Message, SharedDeliveryOutcome};
+use crate::message::{
+    ApplicationMessage, DeliveryTokenOrigin, Message, SharedDeliveryOutcome, is_urgent_number,
+};
 pub use link::{Link, RelayedPeers};
 pub use progress::ForwardStallReason;
 use route::ActiveRelayPath;
@@ -209,10 +211,14 @@ impl Peer {
         if !state.is_reachable() {
             return self.counters.dropped_no_link.inc();
         }
-        let PeerState { routed, queue, .. } = &mut *state;
+        let PeerState { routed, queue, link, .. } = &mut *state;
+        // A slow link takes the frames into its own queue, in which others can overtake them.
+        let slow = link.as_ref().filter(|link| routed.is_none() && link.has_unsent.load(Ordering::Relaxed));
+        let slow = slow.filter(|_| !is_urgent_number(publication.number));
+        let waiting = slow.map_or(0, |link| link.passing.lock().direct_at_most_once_bytes());
         let queue = routed.as_mut().map_or(queue, |routed| &mut routed.at_most_once);
         let place = ForwardPosition { sequence: 0, publication };
-        if queue.len() > PEER_QUEUE_BYTES_MAX
+        if queue.len() + waiting > PEER_QUEUE_BYTES_MAX
             || forward::append_forward_frame(queue, place, application, shares, now).is_err()
         {
             return self.counters.dropped_link_full.inc();
@@ -391,6 +397,15 @@ impl Peer {
         confirm_all(done, now);
     }
 
+    /// Handles that this incarnation of the peer has had all urgent publishes up to a number.
+    pub fn handle_ahead_ack(&self, from: &IncarnationId, publish: u64, now: Instant) {
+        let mut state = self.state.lock();
+        if state.destination() == Some(from) {
+            state.stream.handle_ahead_ack(publish);
+            self.fill(&mut state, now);
+        }
+    }
+
     /// Returns when [`Peer::handle_round`] has work, unless the peer gets or acknowledges a message before.
     pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
         let state = self.state.lock();
@@ -456,9 +471,9 @@ impl Peer {
     }
 
     /// Pauses or resumes the stream to the peer. It pauses while messages of this node's earlier incarnations go first.
-    pub fn pause_stream(&self, is_paused: bool, now: Instant) {
+    pub fn pause_stream(&self, pause: Option<StreamPause>, now: Instant) {
         let mut state = self.state.lock();
-        state.stream.is_paused = is_paused;
+        state.stream.pause = pause;
         self.fill(&mut state, now);
     }
 
@@ -569,6 +584,18 @@ impl Peer {
         {
             append_small_frame(queue, kind::SHARE_REPORT, &report);
             state.told_at = now;
+        }
+        while state.stream.may_send_ahead()
+            && !is_closed
+            && let Some((after, OutgoingForward { place, message, shares, late, .. })) =
+                state.stream.poll_ahead(now)
+        {
+            let start = queue.len();
+            let _ = message
+                .with_application(|it| forward::append_ahead_frame(queue, (after, place), it, shares, now));
+            if late {
+                frame::mark_forward_delayed(&mut queue[start..]);
+            }
         }
         while queue.len() < QUEUED_FORWARD_BYTES_MAX
             && !is_closed

@@ -11,6 +11,7 @@ use crate::cluster::wire::forward::{ForwardAck, ForwardSkip};
 use crate::cluster::wire::origin_id_of;
 use crate::custody::unsettled::UnsavedForwardRanges;
 use crate::custody::{SessionStreamPosition, StreamRetentionPins};
+use crate::message::is_urgent_number;
 use crate::thin::SmallCodeSort;
 
 /// The most streams of ended incarnations whose positions are remembered. Other nodes may still deliver their forwards.
@@ -42,6 +43,8 @@ pub struct InboundStreamProgress {
     /// The last forward from the origin itself, while a node that has inherited the stream has delivered later ones.
     /// The origin must still send those, because an inherited stream has nothing for shared subscriptions.
     overtaken: Option<u64>,
+    /// The newest urgent publish that has arrived, in the stream or ahead of it. No earlier one is missing.
+    urgent: u64,
     /// The number of the newest QoS 0 publish, and the link or path on which it arrived.
     newest: (u64, InboundPathId),
     /// The number of the newest QoS 0 publish that arrived on another link or path than `newest`.
@@ -114,6 +117,24 @@ impl InboundStreamProgress {
     fn advance(&mut self, sequence: u64, number: u64) {
         self.sequence = sequence;
         self.next_number = self.next_number.max(number.saturating_add(1));
+        if is_urgent_number(number) {
+            self.urgent = self.urgent.max(number);
+        }
+    }
+
+    /// Notes the early copy of an urgent forward. `after` is the publish of the copy before it, which a relay may have dropped.
+    /// Returns whether sessions may take the copy.
+    pub fn admit_ahead(&mut self, sequence: u64, number: u64, after: u64) -> bool {
+        let is_next = sequence > self.sequence && (after..number).contains(&self.urgent);
+        if is_next {
+            self.urgent = number;
+        }
+        is_next
+    }
+
+    /// Returns the publish up to which all urgent ones have arrived.
+    pub fn last_urgent(&self) -> u64 {
+        self.urgent
     }
 
     /// Returns the position after which the origin itself has to continue sending.

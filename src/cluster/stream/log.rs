@@ -15,7 +15,7 @@ use crate::backlog::{
 use crate::cluster::host::Receipt;
 use crate::cluster::wire::forward::{ForwardTargetGroups, PublishNumberAndStamp};
 use crate::machine::clock::InstantWallConverter;
-use crate::message::{Message, PublishId};
+use crate::message::{Message, PublishId, is_urgent_number};
 
 /// How many bytes of one stream's individually stored forwards a new keeper gets with one batch.
 const NEW_KEEPER_FORWARD_BATCH_BYTES: usize = 2 << 20;
@@ -108,6 +108,11 @@ impl BacklogEntry for Forward {
 
     fn is_loaded(&self) -> bool {
         self.is_loaded
+    }
+
+    #[inline]
+    fn is_urgent(&self) -> bool {
+        is_urgent_number(self.publication.number)
     }
 
     fn message_for_block(&self) -> Option<&Arc<Message>> {
@@ -216,6 +221,11 @@ impl ForwardLog {
         let taken = self.backlog.take_if(take);
         self.mark_for_deletion(&taken);
         taken
+    }
+
+    /// See [`Backlog::remove`].
+    pub fn remove(&mut self, sequence: u64) -> Option<Option<Forward>> {
+        self.backlog.remove(sequence).inspect(|removed| self.mark_for_deletion(removed))
     }
 
     /// Moves forwards out of memory into blocks. `window` is a position, and the bytes from there on that stay in

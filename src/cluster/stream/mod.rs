@@ -2,7 +2,8 @@
 //!
 //! QoS 1 and 2 publishes run in a stream from this incarnation to each destination, which is identified by name. They
 //! are numbered without gaps, kept until the destination's sessions have them, and sent again on the next link.
-//! `outbound` is the sending end, `send_window` controls its speed, and `budget` limits the memory of all streams.
+//! `outbound` is the sending end, which also sends early copies of urgent forwards and replaces `latest_only` ones.
+//! `send_window` controls its speed, and `budget` limits the memory of all streams.
 //! `inbound` is the receiving end, and `ack_throttle` decides when it acknowledges delayed forwards.
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
@@ -31,6 +32,6 @@ pub use budget::ForwardBudget;
 pub use inbound::{ForwardSequenceVerdict, InboundPathId, InboundStreams, Received};
 pub use limits::ForwardLimits;
 pub use log::{Forward, ForwardLog, ForwardStreamSnapshot, SavedForward};
-pub use outbound::{ForwardStream, OutgoingForward, OutgoingStreamFrame};
+pub use outbound::{ForwardStream, OutgoingForward, OutgoingStreamFrame, StreamPause};
 pub use scan::MissedPublishScan;
 pub use sieve::UnroutedForwardFilter;

@@ -1,8 +1,10 @@
 //! The sending end of a stream. It has the forwards that a destination has not released yet, limited in number, bytes and
 //! age.
 
+mod ahead;
 mod dropping;
 mod paging;
+mod replacing;
 mod saved;
 
 use std::sync::Arc;
@@ -13,7 +15,9 @@ use super::limits::ForwardLimits;
 use super::log::{Forward, ForwardLog, ForwardStreamSnapshot, SavedForward};
 use super::send_window::StreamSendWindow;
 use super::sieve::UnroutedForwardFilter;
-use crate::backlog::{BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, merge_entries_with_runs};
+use crate::backlog::{
+    BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, NewestMessages, merge_entries_with_runs,
+};
 use crate::cluster::host::Receipt;
 use crate::cluster::network::PathDelay;
 use crate::cluster::wire::forward::{ForwardPosition, ForwardTargetGroups, PublishNumberAndStamp};
@@ -75,10 +79,21 @@ pub struct ForwardStream {
     /// This node must store the forwards up to this position: the destination has accepted them, but does not keep them
     /// safe.
     pinned_through: u64,
-    /// Whether sending waits until the destination has the forwards of this node's earlier incarnations.
-    pub is_paused: bool,
+    ahead: ahead::CopiesAhead,
+    newest: Option<Box<NewestMessages>>,
+    /// Set while sending waits until the destination has the forwards of this node's earlier incarnations.
+    pub pause: Option<StreamPause>,
     /// The filter for forwards that were queued while the destination's routes were unknown.
     pub sieve: UnroutedForwardFilter,
+}
+
+/// The forwards that wait behind those of earlier incarnations.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum StreamPause {
+    /// Early copies of urgent forwards are still sent.
+    Ordinary,
+    /// The earlier incarnations have urgent forwards, too.
+    All,
 }
 
 /// The next frame to send.
@@ -133,7 +148,9 @@ impl ForwardStream {
             to_store: 0,
             is_overdue: false,
             pinned_through: 0,
-            is_paused: false,
+            ahead: Default::default(),
+            newest: None,
+            pause: None,
             sieve: UnroutedForwardFilter::Off,
         }
     }
@@ -150,9 +167,13 @@ impl ForwardStream {
         self.last += 1;
         self.receipts += usize::from(receipt.is_some());
         self.has_expiring |= message.expires_at.is_some();
+        let is_latest_only = self.charge.budget().blocks().latest_only.filters.matches(message.topic());
         let mut forward = Forward::new(self.last, SavedForward { publication, message, since: now });
         (forward.shares, forward.receipt) = (shares, receipt);
         self.log.backlog.push(forward);
+        if is_latest_only {
+            self.replace_older();
+        }
         self.charge.set(self.unacked_count_and_bytes().1);
     }
 
@@ -238,6 +259,7 @@ impl ForwardStream {
         self.sent = self.acked;
         self.under_way = 0;
         self.pace.reset();
+        self.ahead = Default::default();
     }
 
     /// Returns when the oldest forward was appended that was sent and is not acknowledged.
@@ -323,7 +345,7 @@ impl ForwardStream {
     /// in memory.
     pub fn poll_send(&mut self, now: Instant) -> Option<OutgoingStreamFrame<'_>> {
         let from = (self.sent + 1).max(self.first);
-        if self.is_paused || self.sent >= self.last {
+        if self.pause.is_some() || self.sent >= self.last {
             return None;
         }
         if self.has_expiring && self.log.loaded_from(from).next().is_some_and(|it| it.message.is_expired(now))
@@ -335,10 +357,8 @@ impl ForwardStream {
             self.note_sent(next - 1);
             return Some(OutgoingStreamFrame::Skip(self.sent));
         }
-        let is_unwanted = |it: &&Forward| it.shares.is_none() && self.sieve.drops(it.message.topic());
-        if matches!(self.sieve, UnroutedForwardFilter::Open(..))
-            && let Some(last) =
-                self.log.loaded_from(next).take_while(is_unwanted).last().map(|it| it.sequence)
+        if (self.newest.is_some() || matches!(self.sieve, UnroutedForwardFilter::Open(..)))
+            && let Some(last) = self.last_unwanted_from(next)
         {
             self.log.backlog.unload(|run| run.first() >= next && run.last() <= last);
             self.note_sent(last);
@@ -351,11 +371,12 @@ impl ForwardStream {
         if next - self.first >= DELAYED_FORWARDS_WINDOW
             && !self.pace.is_far
             && self.is_late()
-            && next - self.first >= self.delayed_forwards_window()
+            // Replaced and expired forwards have left gaps in the numbers.
+            && (self.log.index_of(next) - self.log.index_of(self.first)) as u64 >= self.delayed_forwards_window()
         {
             return None;
         }
-        let forward = self.log.loose().get(self.log.index_of(next)).filter(|it| it.sequence == next)?;
+        let forward = self.log.entry(next)?;
         let again = next <= self.sent_ever;
         (self.sent, self.sent_ever) = (next, self.sent_ever.max(next));
         self.under_way += forward.size();
@@ -369,6 +390,18 @@ impl ForwardStream {
             again,
             late,
         }))
+    }
+
+    /// Returns the end of the forwards from this position on that are skipped. Counts those that newer ones have replaced.
+    fn last_unwanted_from(&self, next: u64) -> Option<u64> {
+        let unwanted = || self.log.loaded_from(next).take_while(|it| self.is_unwanted(it));
+        let replaced = unwanted().filter(|it| it.sequence > self.sent_ever && self.is_replaced(it)).count();
+        self.newest.iter().filter(|_| replaced > 0).for_each(|newest| newest.count_replaced(replaced as u64));
+        unwanted().last().map(|it| it.sequence)
+    }
+
+    fn is_unwanted(&self, forward: &Forward) -> bool {
+        forward.shares.is_none() && self.sieve.drops(forward.message.topic()) || self.is_replaced(forward)
     }
 
     /// Returns the copy numbers of the shared-subscription messages that the destination has stored since the last

@@ -13,7 +13,7 @@ use smallvec::SmallVec;
 use super::frame::{self, FrameError, LinkFrame};
 use super::kind;
 use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, ForwardedProperties, remaining_expiry_secs};
+use crate::message::{ApplicationMessage, ForwardedProperties, is_urgent_number, remaining_expiry_secs};
 use crate::topic::{SubscriptionFilter, Topic};
 
 /// The part of a forward before the payload. The payload is the rest of the frame.
@@ -178,7 +178,28 @@ pub fn append_forward_frame(
     shares: Option<&ForwardTargetGroups>,
     now: Instant,
 ) -> Result<(), FrameError> {
-    let head = ForwardHead {
+    append_with_head(out, None, &head_of(place, application, shares, now), application.payload)
+}
+
+/// Appends the early copy of an urgent forward. `after` is the publish of the copy before it.
+pub fn append_ahead_frame(
+    out: &mut Vec<u8>,
+    (after, place): (u64, ForwardPosition),
+    application: &ApplicationMessage<'_>,
+    shares: Option<&ForwardTargetGroups>,
+    now: Instant,
+) -> Result<(), FrameError> {
+    append_with_head(out, Some(after), &head_of(place, application, shares, now), application.payload)
+}
+
+#[inline]
+fn head_of<'a>(
+    place: ForwardPosition,
+    application: &ApplicationMessage<'a>,
+    shares: Option<&'a ForwardTargetGroups>,
+    now: Instant,
+) -> ForwardHead<'a> {
+    ForwardHead {
         only_shares: shares.is_some_and(|shares| shares.only),
         shares: shares.map_or(Vec::new(), ForwardTargetGroups::forwarded),
         sequence: place.sequence,
@@ -188,17 +209,89 @@ pub fn append_forward_frame(
         expiry_secs: remaining_expiry_secs(application.expires_at, now),
         topic: application.topic.as_str(),
         properties: ForwardedProperties::of(application.properties),
-    };
-    frame::append(out, kind::FORWARD, false, |out| {
-        append_postcard(out, &head);
-        out.extend_from_slice(application.payload);
+    }
+}
+
+/// Appends a forward, or with `after` an early copy.
+#[inline]
+fn append_with_head(
+    out: &mut Vec<u8>,
+    after: Option<u64>,
+    head: &ForwardHead<'_>,
+    payload: &[u8],
+) -> Result<(), FrameError> {
+    frame::append(out, after.map_or(kind::FORWARD, |_| kind::FORWARD_AHEAD), after.is_some(), |out| {
+        after.inspect(|after| append_postcard(out, after));
+        append_postcard(out, head);
+        out.extend_from_slice(payload);
     })
+}
+
+/// A forward or an early copy, as a hop reads it.
+struct ParsedForward<'a> {
+    after: Option<u64>,
+    head: ForwardHead<'a>,
+    payload: &'a [u8],
+    late: bool,
+}
+
+impl ParsedForward<'_> {
+    fn of(frame: &[u8]) -> Option<ParsedForward<'_>> {
+        let (frame, _) = LinkFrame::parse(frame).ok()??;
+        let (after, body) = split_ahead(frame).ok()?;
+        let (head, payload) = postcard::take_from_bytes(body).ok()?;
+        Some(ParsedForward { after, head, payload, late: frame.late })
+    }
+
+    /// Returns the frame that keeps the place of the forward, without its message. An early copy becomes an expired one.
+    fn without_message(self) -> Vec<u8> {
+        let (mut frame, sequence) = (Vec::new(), self.head.sequence);
+        if self.after.is_some() {
+            let head = ForwardHead { expiry_secs: Some(0), properties: None, ..self.head };
+            // The frame is shorter than before.
+            let _ = append_with_head(&mut frame, self.after, &head, &[]);
+        } else if let Some(after) = sequence.checked_sub(1) {
+            append_small_frame(&mut frame, kind::FORWARD_SKIP, &ForwardSkip { to: sequence, after });
+        }
+        frame
+    }
+}
+
+/// Returns the body of a forward. For an early copy, also returns the publish of the copy before it.
+pub fn split_ahead(frame: LinkFrame<'_>) -> Result<(Option<u64>, &[u8]), MalformedForward> {
+    match frame.kind {
+        kind::FORWARD => Ok((None, frame.body)),
+        kind::FORWARD_AHEAD => postcard::take_from_bytes(frame.body)
+            .map(|(after, body)| (Some(after), body))
+            .map_err(|_| MalformedForward),
+        _ => Err(MalformedForward),
+    }
+}
+
+/// Returns whether a frame has an urgent publish with QoS 0. No stream has a place for that, so it overtakes by itself.
+pub fn is_urgent_at_most_once(frame: LinkFrame<'_>) -> bool {
+    frame.kind == kind::FORWARD
+        && frame
+            .body
+            .strip_prefix(&[0])
+            .is_some_and(|rest| postcard::from_bytes(rest).is_ok_and(is_urgent_number))
+}
+
+/// Returns the topic and the retain flag of a frame's message, unless it is for a group.
+pub fn replaceable_topic(frame: &[u8]) -> Option<(&str, bool)> {
+    let head = ParsedForward::of(frame)?.head;
+    head.shares.is_empty().then_some((head.topic, head.retain))
+}
+
+/// Returns the frame to send for a forward whose message is left out. It is empty for QoS 0.
+pub fn forward_without_message(frame: &[u8]) -> Vec<u8> {
+    ParsedForward::of(frame).map(ParsedForward::without_message).unwrap_or_default()
 }
 
 /// The frame that replaces a forward which has waited.
 #[derive(Debug, PartialEq, Eq)]
 pub struct AgedForward {
-    /// Whether the message has expired, and is left out.
+    /// Whether the message has expired, and is left out. An early copy does not count.
     pub is_expired: bool,
     /// The frame to send. It is empty for an expired message with QoS 0.
     pub frame: Vec<u8>,
@@ -208,24 +301,18 @@ pub struct AgedForward {
 /// stays as it is.
 pub fn age_forward(frame: &[u8], waited: Duration) -> Option<AgedForward> {
     let waited = u32::try_from(waited.as_secs()).ok().filter(|secs| *secs > 0)?;
-    let (forward, _) = LinkFrame::parse(frame).ok()?.filter(|(it, _)| it.kind == kind::FORWARD)?;
-    let (head, payload) = postcard::take_from_bytes::<ForwardHead<'_>>(forward.body).ok()?;
-    let (left, mut frame) = (head.expiry_secs?.saturating_sub(waited), Vec::new());
+    let forward = ParsedForward::of(frame)?;
+    let left = forward.head.expiry_secs?.saturating_sub(waited);
     // The origin keeps a group's message until the destination reports on it.
-    let is_expired = left == 0 && head.shares.iter().all(|it| it.copy == 0);
-    if !is_expired {
-        frame::append(&mut frame, kind::FORWARD, false, |out| {
-            append_postcard(out, &ForwardHead { expiry_secs: Some(left), ..head });
-            out.extend_from_slice(payload);
-        })
-        .ok()?;
-        if forward.late {
-            frame::mark_forward_delayed(&mut frame);
-        }
-    } else if let Some(after) = head.sequence.checked_sub(1) {
-        append_small_frame(&mut frame, kind::FORWARD_SKIP, &ForwardSkip { to: head.sequence, after });
+    if left == 0 && forward.head.shares.iter().all(|it| it.copy == 0) {
+        return Some(AgedForward { is_expired: forward.after.is_none(), frame: forward.without_message() });
     }
-    Some(AgedForward { is_expired, frame })
+    let (ParsedForward { after, head, payload, late }, mut frame) = (forward, Vec::new());
+    append_with_head(&mut frame, after, &ForwardHead { expiry_secs: Some(left), ..head }, payload).ok()?;
+    if late {
+        frame::mark_forward_delayed(&mut frame);
+    }
+    Some(AgedForward { is_expired: false, frame })
 }
 
 /// Appends a small frame.

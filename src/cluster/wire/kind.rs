@@ -48,3 +48,7 @@ pub const MEMBERSHIP: u8 = 34;
 pub const CHUNKS: u8 = 35;
 /// Asks the end that has dialled to dial again with QUIC.
 pub const WANT_QUIC: u8 = 36;
+/// The early copy of an urgent [`FORWARD`], behind the number of the copy before it. May be skipped.
+pub const FORWARD_AHEAD: u8 = 37;
+/// Confirms the early copies up to a publish.
+pub const FORWARD_AHEAD_ACK: u8 = 38;

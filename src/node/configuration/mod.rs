@@ -108,6 +108,7 @@ impl ConfigApplier {
         broker.queues.declare(&own.queue);
         broker.histories.declare(&own.history);
         broker.tables.replace_grants(&own.grant);
+        broker.replace_topic_classes(&own.urgent, &own.latest_only);
         let in_force = watch::Sender::new(Arc::new(ActiveConfig::of(own, None)));
         Arc::new(ConfigApplier {
             broker,
@@ -188,6 +189,7 @@ impl ConfigApplier {
         self.broker.queues.declare(&config.queue);
         self.broker.histories.declare(&config.history);
         self.broker.tables.replace_grants(&config.grant);
+        self.broker.replace_topic_classes(&config.urgent, &config.latest_only);
         self.broker.context.replace_limits(config.limits.clone());
         self.broker.context.replace_listener_limits(listeners::limits(config));
         let former_access = services.access(&former.config);

@@ -56,6 +56,8 @@ impl MetricsPage {
             used,
         );
         self.gauges("backlog_budget_bytes", "Bytes that all backlogs together may use.", &["place"], allowed);
+        let help = "Waiting messages of latest_only topics that a newer one has replaced. They are no loss.";
+        self.counter("messages_replaced_total", help, blocks.latest_only.replaced());
         let help = "Lost messages that no operator has marked as seen.";
         self.gauge("unseen_losses", help, unseen_losses as f64);
     }

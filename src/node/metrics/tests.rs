@@ -43,6 +43,7 @@ fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms()
         advertises_first: [false; 3],
         discovers: false,
         mqtt_service: None,
+        ranks: Default::default(),
     };
     let own = OwnAddresses { advertise: AdvertisedAddresses::default(), socket: address, addressing };
     let cluster = cluster_config(&config, &start, own, broker.context.blocks.clone()).expect("valid");

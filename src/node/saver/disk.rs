@@ -70,7 +70,12 @@ impl DiskWriter {
             DiskJob::Write | DiskJob::WriteAndSync => (&mut self.writing, std::mem::take(&mut self.changes)),
         };
         let state = self.state.clone();
-        let former = running.replace(spawn_blocking(move || run(&state, job, changes)));
+        let may_have_urgent = job != DiskJob::Sync && self.broker.has_urgent_topics();
+        let former = running.replace(spawn_blocking(move || {
+            // On a full disk the changes must still be tried, because they may make room. The next job tries again.
+            let _ = may_have_urgent.then(|| state.allow_urgent_messages());
+            run(&state, job, changes)
+        }));
         assert!(former.is_none(), "two jobs of one kind run");
     }
 

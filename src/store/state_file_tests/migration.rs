@@ -8,7 +8,7 @@ use crate::store::check::check_dir;
 use crate::store::disk::DataDirIo;
 use crate::store::overlay::CopyOnWriteFile;
 use crate::store::redb_file::write_format;
-use crate::store::{FsyncMode, StoreError};
+use crate::store::{FsyncMode, StoreChanges, StoreError};
 
 const ABOUT: TableDefinition<'_, &str, u32> = TableDefinition::new("about");
 
@@ -87,16 +87,23 @@ fn a_damaged_old_file_is_named_and_left_alone() {
 }
 
 #[test]
-fn earlier_versions_find_format_2_and_a_later_format_is_refused() {
+fn the_format_is_2_until_topics_are_urgent_and_a_later_format_is_refused() {
     let disk = FakeDisk::default();
     disk.start().unwrap();
     assert!(disk.used() < 100_000, "{}", disk.used());
-    let file = CopyOnWriteFile::over(disk.open("state").unwrap()).unwrap();
-    let database = Database::builder().create_with_backend(file).unwrap();
-    assert_eq!(
-        database.begin_read().unwrap().open_table(ABOUT).unwrap().get("format").unwrap().unwrap().value(),
-        2
-    );
-    write_format(&DataDirIo { dir: disk.dir(), sync: FsyncMode::Yes }, "state", 3).unwrap();
-    assert!(matches!(disk.start(), Err(StoreError::TooNew { found: 3, known: 2, .. })));
+    let format = || {
+        let file = CopyOnWriteFile::over(disk.open("state").unwrap()).unwrap();
+        let database = Database::builder().create_with_backend(file).unwrap();
+        database.begin_read().unwrap().open_table(ABOUT).unwrap().get("format").unwrap().unwrap().value()
+    };
+    assert_eq!(format(), 2);
+    let (state, mut changes) = (disk.start().unwrap(), StoreChanges::default());
+    changes.put_block(7, "kept".into());
+    state.write(&changes).unwrap();
+    state.allow_urgent_messages().unwrap();
+    drop(state);
+    assert_eq!(disk.start().unwrap().read_block(7).unwrap().unwrap(), "kept");
+    assert_eq!(format(), 3);
+    write_format(&DataDirIo { dir: disk.dir(), sync: FsyncMode::Yes }, "state", 4).unwrap();
+    assert!(matches!(disk.start(), Err(StoreError::TooNew { found: 4, known: 3, .. })));
 }

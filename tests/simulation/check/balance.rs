@@ -10,6 +10,7 @@ use super::tally::Excuse;
 use super::{Broken, Finding, Judge};
 use crate::boxes::{BALANCER, QUEUE_GROUP, box_of};
 use crate::device::{CREW, FLAWED, Habit, ORDERS, ROW_READER, WORKERS};
+use crate::features::{Feature, LATEST_ONLY};
 use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
 use crate::nodes::name_of;
@@ -107,15 +108,7 @@ impl Judge<'_> {
         for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.acknowledged.is_some()) {
             for device in (0..history.devices.len()).filter(|device| history.is_for(message.kind, *device)) {
                 self.tally.deliveries += 1;
-                // A record does not wait in a backlog for its reader.
-                let is_named = || {
-                    !matches!(history.devices[device], Habit::Reader(_))
-                        && self.exits.is_lost_for(&history.payload(id), device)
-                };
-                if history.arrivals(message, device).is_empty()
-                    && !self.tally.take(Excuse::ReportedByName, is_named())
-                    && self.is_owed(id, device)
-                {
+                if self.is_missing(id, device) && !self.is_replaced(id, device) {
                     self.find_lost(id, device);
                 }
             }
@@ -144,6 +137,50 @@ impl Judge<'_> {
                 self.find_lost(id, members[0]);
             }
         }
+    }
+
+    /// Returns whether a message is owed to a device, has not arrived, and is not reported.
+    fn is_missing(&self, id: MessageId, device: DeviceId) -> bool {
+        let history = self.history;
+        // A record does not wait in a backlog for its reader.
+        let is_named = || {
+            !matches!(history.devices[device], Habit::Reader(_))
+                && self.exits.is_lost_for(&history.payload(id), device)
+        };
+        history.arrivals(&history.messages[id], device).is_empty()
+            && !self.tally.take(Excuse::ReportedByName, is_named())
+            && self.is_owed(id, device)
+    }
+
+    /// Returns whether a message has a `latest_only` topic, on which one that may be newer has arrived or is accounted for.
+    fn is_replaced(&self, id: MessageId, device: DeviceId) -> bool {
+        let history = self.history;
+        let topic = |it: &Message| match it.kind {
+            Kind::Direct(to) | Kind::Delayed(to, _) => LATEST_ONLY.contains(&to).then_some(Kind::Direct(to)),
+            Kind::Job | Kind::Task | Kind::Row | Kind::Record => {
+                (history.devices[device] == Habit::Forgotten).then_some(it.kind)
+            }
+            Kind::Order { .. } => {
+                (history.devices[device] == Habit::Forgotten).then_some(Kind::Order { is_bad: false })
+            }
+            _ => None,
+        };
+        let older = &history.messages[id];
+        let is_newer = |it: &Message| {
+            topic(it) == topic(older)
+                && (matches!(it.kind, Kind::Delayed(..))
+                    || it.acknowledged.is_none_or(|at| at >= older.sent[0].0))
+        };
+        let stands_for_it = |(newer, it): (MessageId, &Message)| {
+            is_newer(it)
+                && (it.acknowledged.is_some()
+                    && !self.is_missing(newer, device)
+                    && history.arrivals(it, device).is_empty()
+                    || history.arrivals(it, device).last().is_some_and(|at| *at >= older.sent[0].0))
+        };
+        history.has(Feature::LatestOnly)
+            && topic(older).is_some()
+            && history.messages.iter().enumerate().any(stands_for_it)
     }
 
     fn find_lost(&mut self, id: MessageId, device: DeviceId) {

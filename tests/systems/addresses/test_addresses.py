@@ -15,6 +15,7 @@ import struct
 import tempfile
 import time
 from collections.abc import Callable
+from functools import partial
 from itertools import permutations
 from pathlib import Path
 from typing import Any
@@ -23,6 +24,7 @@ import pytest
 from kit.device import Device
 from kit.lan import Capture, Lan, LanHost, LanNode, start_process
 from kit.mqtt import CONNACK, Client, ThreadedClient, connect_packet, read_packet
+from kit.network import Line
 from kit.nodes import listens, poll
 from kit.stream import Stream
 from paho.mqtt import client as paho
@@ -186,6 +188,35 @@ def test_moves(case: Case) -> None:
     figures = f"{sent} sent, {unacknowledged} unacknowledged, {lost} missing, {twice} twice with QoS 2"
     figures += f", and {resent} whose node was killed before its PUBREC"
     case.check("every message arrives", not (unacknowledged or lost or twice), figures)
+
+
+def test_docking(case: Case) -> None:
+    """Lets a vehicle with a cable and a radio leave its dock and return, twice."""
+    nodes = office, vehicle = case.start_cluster(2)
+    add_user(nodes)
+    radio = case.own(Line([node.namespace.open_tap("radio") for node in nodes]))
+    radio.set(round_trip=0.04, bits=150e3)
+    for number, node in enumerate(nodes, 1):
+        node.namespace.ip("link set radio addrgenmode none", f"address add 10.9.0.{number}/24 dev radio", "link set radio up")
+    watcher, stream = watch_wills(office), case.own(Stream(case.connect(vehicle), case.connect(office), "position", 1))
+    stream.start(RATE)
+    time.sleep(3)
+
+    def uses(is_radio: bool) -> bool:
+        before, mark = radio.total(), stream.published
+        arrives = poll(lambda: mark + RATE // 2 in stream.subscriber.numbers(), 1)
+        return bool(arrives) and is_radio == (radio.total() - before > 500)
+
+    case.check("a link stays on the cable when a radio appears", uses(is_radio=False))
+    for is_away in [True, False, True, False]:
+        case.lan.switch.ip(f"link set {vehicle.namespace.port} {'down' if is_away else 'up'}")
+        began = time.monotonic()
+        works, took = poll(partial(uses, is_away), PATIENCE), time.monotonic() - began
+        case.check(f"messages take the {'radio' if is_away else 'cable'} within {RELINK} s", works and took <= RELINK, f"{took:.1f} s")
+        time.sleep(5)
+    stream.close()
+    case.check("every message arrives", poll(stream.is_complete, PATIENCE), str(stream.count()))
+    case.check("no will is published", not watcher.pairs)
 
 
 def flows_directly(nodes: list[LanNode], streams: list[Stream]) -> bool:

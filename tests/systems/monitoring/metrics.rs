@@ -84,6 +84,7 @@ const CONTRACT: &[(&str, &str, &[&str])] = &[
     ("messages_received_total", "counter", &["qos"]),
     ("messages_delivered_total", "counter", &["qos"]),
     ("messages_dropped_total", "counter", &["reason"]),
+    ("messages_replaced_total", "counter", &[]),
     ("inflight", "gauge", &[]),
     ("queued_messages", "gauge", &[]),
     ("unsaved_changes", "gauge", &[]),

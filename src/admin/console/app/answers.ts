@@ -296,6 +296,7 @@ export interface Applied {
   difference: string;
   removes: string[];
   deletes: string[];
+  warnings: string[];
   missing: Missing[];
 }
 

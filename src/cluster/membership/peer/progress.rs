@@ -95,7 +95,7 @@ impl Peer {
         if !advances
             || !state.stream.delay().may_have_low_bandwidth()
             || state.stream.unsent() == 0
-            || state.stream.is_paused
+            || state.stream.pause.is_some()
         {
             return Vec::new();
         }

@@ -14,6 +14,7 @@
 //! The folder has no task and reads no clock. `transport` drives it.
 
 mod book;
+mod choice;
 mod discovery;
 mod gossip_socket;
 mod outer;
@@ -22,6 +23,7 @@ mod search;
 use std::net::SocketAddr;
 
 pub use book::AddressBook;
+pub use choice::{NetworkRanks, PresentNetwork};
 #[cfg(any(test, fuzzing))]
 pub use discovery::fuzz;
 pub use discovery::{MDNS_NODE_SERVICE_TYPE, MdnsNodeBeacon, mqtt_service};
@@ -47,6 +49,8 @@ pub struct OwnAddressSettings {
     pub discovers: bool,
     /// The bound address for MQTT, if devices are to find it by mDNS.
     pub mqtt_service: Option<SocketAddr>,
+    /// The networks that links prefer.
+    pub ranks: NetworkRanks,
 }
 
 /// Returns the addresses at which a listener bound to `bound` is reached. `machine` has the machine's IP addresses.

@@ -10,6 +10,10 @@ const STABLE_LINK_AGE: Duration = Duration::from_secs(5);
 /// The reason for dialling a node, the least urgent first. It limits the backoff after failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DialUrgency {
+    /// The node has a link, and another of its addresses may be on a better network.
+    Improvable,
+    /// Likewise, and the link's network is full.
+    Full,
     /// The node is reached already: through others, or over the less suitable transport.
     Reached,
     /// Nothing suggests that the node is there. But a network may block datagrams and still allow links.
@@ -24,15 +28,15 @@ impl DialUrgency {
     /// Returns the pauses between attempts. They are short for live members, so that links return soon after an
     /// outage.
     fn dial_backoff(self) -> Backoff {
-        Backoff::from_millis(
-            100,
-            match self {
-                DialUrgency::Reached => 30_000,
-                DialUrgency::Dead => 5000,
-                DialUrgency::Seed => 2000,
-                DialUrgency::Live => 1000,
-            },
-        )
+        let (first, longest) = match self {
+            DialUrgency::Improvable => (4000, 120_000),
+            DialUrgency::Full => (4000, 20_000),
+            DialUrgency::Reached => (100, 30_000),
+            DialUrgency::Dead => (100, 5000),
+            DialUrgency::Seed => (100, 2000),
+            DialUrgency::Live => (100, 1000),
+        };
+        Backoff::from_millis(first, longest)
     }
 }
 
@@ -62,7 +66,7 @@ pub struct DialAttempts {
 pub struct DialTargetStatus {
     /// The reason for dialling the target.
     pub urgency: DialUrgency,
-    /// Whether datagrams arrive from the target.
+    /// Whether there is a sign that an attempt may succeed: datagrams arrive from the target, or it has new addresses.
     pub heard: bool,
     /// Whether this node has dialled the current link to the target. That link still counts as a running attempt.
     pub held: bool,

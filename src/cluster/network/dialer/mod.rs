@@ -41,6 +41,8 @@ pub struct NodeDialer {
 pub(crate) enum NodeDialTarget {
     Seed(String),
     Member(NodeName),
+    /// The other addresses of a member that has a link.
+    BetterNetwork(NodeName),
 }
 
 /// How seeds are dialled: at once, whatever is known about them.
@@ -61,7 +63,7 @@ impl NodeDialer {
     pub fn is_alone(&self) -> bool {
         let targets = self.targets.lock();
         targets.iter().all(|(target, attempts)| {
-            matches!(target, NodeDialTarget::Member(_)) || attempts.has_dialled_self()
+            !matches!(target, NodeDialTarget::Seed(_)) || attempts.has_dialled_self()
         })
     }
 
@@ -130,15 +132,23 @@ impl NodeDialer {
         self.outcomes.lock().retain(|seed, _| seeds.contains(seed));
         self.targets.lock().retain(|target, attempts| match target {
             NodeDialTarget::Seed(seed) => attempts.is_running() || seeds.contains(seed),
-            NodeDialTarget::Member(_) => true,
+            NodeDialTarget::Member(_) | NodeDialTarget::BetterNetwork(_) => true,
         });
     }
 
     /// Forgets members that do not need to be dialled. If they need it again later, their attempts start from zero.
     pub(crate) fn forget(&self, keep: impl Fn(&NodeName) -> bool) {
         self.targets.lock().retain(|target, attempts| match target {
-            NodeDialTarget::Seed(_) => true,
+            NodeDialTarget::Seed(_) | NodeDialTarget::BetterNetwork(_) => true,
             NodeDialTarget::Member(name) => attempts.is_running() || keep(name),
+        });
+    }
+
+    /// Stops looking for a better network to all but these members.
+    pub(crate) fn retain_better_networks(&self, members: &[NodeName]) {
+        self.targets.lock().retain(|target, attempts| match target {
+            NodeDialTarget::BetterNetwork(name) => attempts.is_running() || members.contains(name),
+            NodeDialTarget::Seed(_) | NodeDialTarget::Member(_) => true,
         });
     }
 

@@ -10,8 +10,6 @@ use crate::cluster::network::window::PACKET_PAYLOAD_BYTES;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::gossip::is_retained_delta;
 
-/// The first link protocol that has the background stream.
-pub const BACKGROUND_STREAM_PROTOCOL: u16 = 9;
 /// With this many waiting bytes, further frames travel with the publishes, whose queue holds their sender back.
 const BACKGROUND_BYTES_MAX: usize = 4 << 20;
 /// The first bytes of a transfer, which need no grant. They tell the peer not to ask for the same data.

@@ -1,4 +1,4 @@
-//! Multiplexes the byte streams of a hop (urgent records, other records, forwarded publishes, background) into one.
+//! Multiplexes the byte streams of a hop (urgent records, other records, publishes, background, urgent publishes) into one.
 //! Each chunk is prefixed with its length and stream number, and all chunks may be compressed together.
 
 use std::io::{self, Write};
@@ -14,6 +14,10 @@ const LINK_ZSTD_LEVEL: i32 = 3;
 const DECOMPRESS_STEP_BYTES_MAX: usize = 64 << 10;
 /// The most bytes in one chunk of a multiplexed stream.
 const MUX_CHUNK_BYTES_MAX: usize = 32 << 10;
+/// The head of a chunk has two bits for its stream. For the fifth stream, this number is added to the length.
+const FIFTH_STREAM_LENGTH_MARK: usize = 2 * MUX_CHUNK_BYTES_MAX;
+/// The first link protocol that has the streams for background and for urgent publishes.
+pub const FIVE_STREAMS_PROTOCOL: u16 = 9;
 
 /// The size of the zstd window, as a power of two.
 #[derive(Clone, Copy, Debug)]
@@ -23,10 +27,10 @@ pub enum CompressionWindow {
     Large = 21,
 }
 
-/// Multiplexes four byte streams into one, and optionally compresses it.
+/// Multiplexes five byte streams into one, and optionally compresses it.
 pub struct LinkStreamMultiplexer(Option<Encoder<'static, Vec<u8>>>);
 
-/// Decompresses the bytes of a link, and splits them into their four streams.
+/// Decompresses the bytes of a link, and splits them into their five streams.
 pub struct LinkStreamDemultiplexer {
     decoder: Option<Decoder<'static>>,
     /// The bytes of a chunk that is not complete.
@@ -34,7 +38,7 @@ pub struct LinkStreamDemultiplexer {
     /// Whether the last read has reached its output limit, so that the decompressor may hold more.
     was_full: bool,
     /// The bytes of each stream that were not taken yet.
-    pub streams: [Vec<u8>; 4],
+    pub streams: [Vec<u8>; 5],
 }
 
 impl LinkStreamMultiplexer {
@@ -50,11 +54,12 @@ impl LinkStreamMultiplexer {
     }
 
     /// Multiplexes and compresses `streams`. The result is flushed, so the receiver can decode all of it at once.
-    pub fn write(&mut self, streams: [&[u8]; 4]) -> io::Result<Vec<u8>> {
+    pub fn write(&mut self, streams: [&[u8]; 5]) -> io::Result<Vec<u8>> {
         let mut plain = Vec::with_capacity(streams.iter().map(|it| it.len() + 4).sum());
         for (stream, bytes) in streams.into_iter().enumerate() {
             for chunk in bytes.chunks(MUX_CHUNK_BYTES_MAX) {
-                plain = postcard::to_extend(&(chunk.len() << 2 | stream), plain).map_err(io::Error::other)?;
+                let head = (chunk.len() + stream / 4 * FIFTH_STREAM_LENGTH_MARK) << 2 | (stream % 4);
+                plain = postcard::to_extend(&head, plain).map_err(io::Error::other)?;
                 plain.extend_from_slice(chunk);
             }
         }
@@ -105,12 +110,16 @@ impl LinkStreamDemultiplexer {
         let mut rest = &self.plain[..];
         loop {
             let (head, after) = match postcard::take_from_bytes::<usize>(rest) {
-                Ok((head, after)) if head >> 2 <= MUX_CHUNK_BYTES_MAX => (head, after),
+                Ok(parsed) => parsed,
                 Err(postcard::Error::DeserializeUnexpectedEnd) => break,
-                _ => return Err(MalformedWanFrame),
+                Err(_) => return Err(MalformedWanFrame),
             };
-            let stream = self.streams.get_mut(head & 3).ok_or(MalformedWanFrame)?;
-            let Some((chunk, after)) = after.split_at_checked(head >> 2) else { break };
+            let (length, marks) =
+                ((head >> 2) % FIFTH_STREAM_LENGTH_MARK, (head >> 2) / FIFTH_STREAM_LENGTH_MARK);
+            let stream =
+                self.streams.get_mut(4 * marks + (head & 3)).filter(|_| length <= MUX_CHUNK_BYTES_MAX);
+            let stream = stream.ok_or(MalformedWanFrame)?;
+            let Some((chunk, after)) = after.split_at_checked(length) else { break };
             stream.extend_from_slice(chunk);
             rest = after;
         }

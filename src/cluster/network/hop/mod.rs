@@ -7,7 +7,8 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `queue` | lets acknowledgements overtake, gives origins equal shares, and drops expired messages |
+//! | `queue` | lets acknowledgements and urgent publishes overtake, and drops expired messages |
+//! | `fair` | gives origins equal shares, and replaces messages of `latest_only` topics |
 //! | `records` | carries a message once for all nodes that get it |
 //! | `streams`, `chunks` | let urgent records overtake a long message on a slow hop, and compress all |
 //! | `background` | lets all other frames overtake a long transfer of retained messages |
@@ -19,6 +20,7 @@
 
 mod background;
 mod chunks;
+mod fair;
 mod flight;
 mod packer;
 mod queue;
@@ -27,8 +29,7 @@ mod streams;
 #[cfg(test)]
 mod tests;
 
-pub use background::BACKGROUND_STREAM_PROTOCOL;
-pub use chunks::CompressionWindow;
+pub use chunks::{CompressionWindow, FIVE_STREAMS_PROTOCOL};
 pub use flight::LongFrameCongestionWindow;
 pub use packer::{LinkWriteBatch, RelayedFrameDedupEncoder};
 pub use queue::{HopDrops, HopQueue};

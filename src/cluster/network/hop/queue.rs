@@ -1,18 +1,19 @@
-//! The frames that wait for a hop. Acknowledgements overtake all others. Forwarded publishes go in order of arrival,
-//! but each origin gets an equal share of bytes per round.
+//! The frames that wait for a hop. Acknowledgements overtake all others, and urgent publishes overtake ordinary ones.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
+use super::fair::FairQueue;
 use super::records::WanControl;
-use crate::cluster::wire::forward::age_forward;
+use crate::backlog::LatestOnlyTopics;
+use crate::cluster::wire::forward::{age_forward, is_urgent_at_most_once};
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::gossip::is_retained_delta;
+use crate::cluster::wire::kind;
 use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{kind, origin_id_of};
 
 /// The most bytes in the queue of a hop; the next constant limits QoS 0 within that. Origins keep far fewer QoS 1 and 2
 /// messages in flight, and resend dropped ones.
@@ -25,15 +26,14 @@ const HOP_QUEUE_URGENT_RESERVE_BYTES: usize = 4 << 20;
 const HOP_QUEUE_QOS0_AGE_MAX: Duration = Duration::from_secs(10);
 /// The most queued control messages of a WAN link, such as pings.
 const QUEUED_WAN_CONTROL_MESSAGES_MAX: usize = 4096;
-/// The bytes that one origin may send in a round of fair queueing. QoS 0 has a share of its own.
-const FAIR_QUEUE_QUANTUM_BYTES: isize = 8 << 10;
 
 /// A frame that waits for a hop, with its routing header.
 #[derive(Debug)]
 pub struct QueuedFrame {
     pub head: Arc<RoutedHead>,
     pub frame: Bytes,
-    arrival: u64,
+    pub(super) arrival: u64,
+    pub(super) is_at_most_once: bool,
     since: Instant,
 }
 
@@ -53,11 +53,13 @@ pub struct HopQueue {
     urgent: VecDeque<QueuedFrame>,
     /// The frames that are neither publishes nor urgent, such as moving sessions, replicas and requests.
     others: VecDeque<QueuedFrame>,
-    /// The waiting publishes, in one queue for each origin and class. Empty queues are removed.
-    flows: BTreeMap<(u64, FrameSchedulingClass), OriginQueue>,
+    publishes: FairQueue,
+    urgent_publishes: FairQueue,
+    latest_only: Arc<LatestOnlyTopics>,
     bytes: usize,
-    at_most_once_bytes: usize,
     direct_bytes: usize,
+    /// The bytes of messages with QoS 0: of routed ones, and of those between the two ends of a link.
+    at_most_once_bytes: [usize; 2],
     arrivals: u64,
 }
 
@@ -65,23 +67,21 @@ pub struct HopQueue {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum FrameSchedulingClass {
     Urgent,
-    Stream,
-    AtMostOnce,
+    UrgentPublish,
+    Publish,
     Other,
 }
 
-#[derive(Debug)]
-struct OriginQueue {
-    frames: VecDeque<QueuedFrame>,
-    /// The bytes that this origin's queue may still send in the current round of fair queueing.
-    credit: isize,
-}
-
 impl QueuedFrame {
+    /// Returns whether the frame is dropped if it waits for long.
+    pub(super) fn may_go_stale(&self) -> bool {
+        self.is_at_most_once && !self.head.is_direct()
+    }
+
     /// Returns the frame as it is after its wait. It is empty if nothing is to be sent.
-    fn frame_to_send(&self, class: FrameSchedulingClass, dropped: &mut HopDrops, now: Instant) -> Bytes {
+    fn frame_to_send(&self, dropped: &mut HopDrops, now: Instant) -> Bytes {
         let waited = now.saturating_duration_since(self.since);
-        if class == FrameSchedulingClass::AtMostOnce && waited > HOP_QUEUE_QOS0_AGE_MAX {
+        if waited > HOP_QUEUE_QOS0_AGE_MAX && self.may_go_stale() && !self.frame.is_empty() {
             dropped.stale += 1;
             return Bytes::new();
         }
@@ -95,15 +95,17 @@ impl FrameSchedulingClass {
     fn of(frame: LinkFrame<'_>, is_direct: bool) -> FrameSchedulingClass {
         match frame.kind {
             // A new subscriber would otherwise get a retained message, and then older publishes of its topic.
-            kind::GOSSIP if is_direct && is_retained_delta(frame) => FrameSchedulingClass::Stream,
+            kind::GOSSIP if is_direct && is_retained_delta(frame) => FrameSchedulingClass::Publish,
             // `LETTER` shares the class of `GOSSIP` to keep their order: the offer of a session must arrive before the
             // acknowledgement of the claim on it.
             kind::PING | kind::PONG | kind::GOSSIP | kind::LETTER | kind::WANT_QUIC if is_direct => {
                 FrameSchedulingClass::Urgent
             }
-            kind::FORWARD if !is_direct && frame.body.first() == Some(&0) => FrameSchedulingClass::AtMostOnce,
-            kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => FrameSchedulingClass::Stream,
+            kind::FORWARD_AHEAD => FrameSchedulingClass::UrgentPublish,
+            kind::FORWARD if is_urgent_at_most_once(frame) => FrameSchedulingClass::UrgentPublish,
+            kind::FORWARD | kind::FORWARD_SKIP | kind::ASK_POSITION => FrameSchedulingClass::Publish,
             kind::FORWARD_ACK
+            | kind::FORWARD_AHEAD_ACK
             | kind::POSITION
             | kind::LETTER_ACK
             | kind::SHARE_REPORT
@@ -116,58 +118,72 @@ impl FrameSchedulingClass {
 }
 
 impl HopQueue {
+    /// Creates an empty queue, in which the newest message of these topics replaces older ones.
+    pub fn new(latest_only: Arc<LatestOnlyTopics>) -> HopQueue {
+        HopQueue { latest_only, ..HopQueue::default() }
+    }
+
     /// Adds whole frames. Returns how many were dropped for lack of room. Frames between the two ends of a link are
     /// never dropped, so its writer must limit their [bytes](HopQueue::direct_bytes).
     pub fn push(&mut self, head: &RoutedHead, frames: &[u8], now: Instant) -> u64 {
-        let (origin, head, mut rest, mut dropped) =
-            (origin_id_of(&head.from), Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
+        let (head, mut rest, mut dropped) = (Arc::new(head.clone()), Bytes::copy_from_slice(frames), 0);
         let is_direct = head.is_direct();
-        while let Ok(Some((class, length))) = LinkFrame::parse(&rest)
-            .map(|it| it.map(|(frame, length)| (FrameSchedulingClass::of(frame, is_direct), length)))
-        {
+        while let Ok(Some((frame, length))) = LinkFrame::parse(&rest) {
+            let class = FrameSchedulingClass::of(frame, is_direct);
+            let is_at_most_once = frame.kind == kind::FORWARD && frame.body.first() == Some(&0);
             let frame = rest.split_to(length);
+            let [routed_at_most_once, direct_at_most_once] = &mut self.at_most_once_bytes;
+            let reserve =
+                if class <= FrameSchedulingClass::UrgentPublish { HOP_QUEUE_URGENT_RESERVE_BYTES } else { 0 };
             if is_direct {
                 self.direct_bytes += length;
-            } else if self.bytes
-                > HOP_QUEUE_BYTES_MAX
-                    + if class == FrameSchedulingClass::Urgent { HOP_QUEUE_URGENT_RESERVE_BYTES } else { 0 }
-                || class == FrameSchedulingClass::AtMostOnce
-                    && self.at_most_once_bytes > HOP_QUEUE_QOS0_BYTES_MAX
+            } else if self.bytes > HOP_QUEUE_BYTES_MAX + reserve
+                || is_at_most_once && *routed_at_most_once > HOP_QUEUE_QOS0_BYTES_MAX + reserve
             {
                 dropped += 1;
                 continue;
             }
             self.bytes += length;
-            self.at_most_once_bytes += if class == FrameSchedulingClass::AtMostOnce { length } else { 0 };
+            *if is_direct { direct_at_most_once } else { routed_at_most_once } +=
+                if is_at_most_once { length } else { 0 };
             self.arrivals += 1;
-            let frames = match class {
-                FrameSchedulingClass::Urgent => &mut self.urgent,
-                FrameSchedulingClass::Other => &mut self.others,
-                _ => {
-                    &mut self
-                        .flows
-                        .entry((origin, class))
-                        .or_insert(OriginQueue { frames: VecDeque::new(), credit: FAIR_QUEUE_QUANTUM_BYTES })
-                        .frames
-                }
+            let queued = QueuedFrame {
+                head: head.clone(),
+                frame,
+                arrival: self.arrivals,
+                is_at_most_once,
+                since: now,
             };
-            frames.push_back(QueuedFrame { head: head.clone(), frame, arrival: self.arrivals, since: now });
+            match class {
+                FrameSchedulingClass::Urgent => self.urgent.push_back(queued),
+                FrameSchedulingClass::Other => self.others.push_back(queued),
+                FrameSchedulingClass::UrgentPublish | FrameSchedulingClass::Publish => {
+                    let is_urgent = class == FrameSchedulingClass::UrgentPublish;
+                    let queue = if is_urgent { &mut self.urgent_publishes } else { &mut self.publishes };
+                    if let Some((replaced, freed)) = queue.push(queued, &self.latest_only) {
+                        let kind = (replaced.head.is_direct(), replaced.is_at_most_once);
+                        self.count_freed(kind, freed);
+                    }
+                }
+            }
         }
         dropped
     }
 
-    /// Takes the urgent frames, and about `bytes` each of the forwarded publishes and of the other frames. Messages
-    /// that have waited too long are counted in `dropped`.
+    /// Takes the urgent frames, and about `bytes` each of the urgent publishes, of the other frames and of the ordinary
+    /// publishes. Messages that have waited too long are counted in `dropped`.
     pub fn take(&mut self, bytes: usize, dropped: &mut HopDrops, now: Instant) -> Vec<QueuedFrame> {
         if self.bytes == 0 {
             return Vec::new();
         }
         let mut taken = Vec::from(self.take_urgent().1);
-        for is_forward in [false, true] {
+        for is_urgent in [Some(true), None, Some(false)] {
             let mut left = bytes;
             while left > 0
-                && let Some(queued) =
-                    if is_forward { self.pop(dropped, now) } else { self.pop_non_urgent_non_publish() }
+                && let Some(queued) = match is_urgent {
+                    Some(is_urgent) => self.pop(is_urgent, dropped, now),
+                    None => self.pop_non_urgent_non_publish(),
+                }
             {
                 left = left.saturating_sub(queued.frame.len());
                 taken.push(queued);
@@ -195,31 +211,23 @@ impl HopQueue {
         self.others.pop_front().inspect(|queued| self.count_taken(queued))
     }
 
-    /// Takes the next forwarded publish, fairly among origins. Messages that have waited too long are dropped,
+    /// Takes the next urgent or ordinary publish, fairly among origins. Messages that have waited too long are dropped,
     /// and counted in `dropped`.
-    pub fn pop(&mut self, dropped: &mut HopDrops, now: Instant) -> Option<QueuedFrame> {
+    pub fn pop(&mut self, is_urgent: bool, dropped: &mut HopDrops, now: Instant) -> Option<QueuedFrame> {
         loop {
-            let most = self.flows.values().map(|flow| flow.credit).max()?;
-            if most <= 0 {
-                let rounds = 1 - most / FAIR_QUEUE_QUANTUM_BYTES;
-                self.flows.values_mut().for_each(|flow| flow.credit += rounds * FAIR_QUEUE_QUANTUM_BYTES);
-            }
-            let entitled = self.flows.iter_mut().filter(|(_, flow)| flow.credit > 0);
-            let (&key, flow) = entitled.min_by_key(|(_, flow)| flow.frames.front().map(|it| it.arrival))?;
-            debug_assert!(!flow.frames.is_empty(), "an empty flow must have been removed");
-            let queued = flow.frames.pop_front()?;
-            let frame = queued.frame_to_send(key.1, dropped, now);
-            flow.credit -= frame.len() as isize;
-            if flow.frames.is_empty() {
-                self.flows.remove(&key);
-            }
+            let queue = if is_urgent { &mut self.urgent_publishes } else { &mut self.publishes };
+            let (queued, frame) = queue.pop(|queued| queued.frame_to_send(dropped, now))?;
             self.count_taken(&queued);
-            self.at_most_once_bytes -=
-                if key.1 == FrameSchedulingClass::AtMostOnce { queued.frame.len() } else { 0 };
             if !frame.is_empty() {
                 return Some(QueuedFrame { frame, ..queued });
             }
         }
+    }
+
+    /// Returns the part of [`HopQueue::direct_bytes`] that messages with QoS 0 take.
+    pub fn direct_at_most_once_bytes(&self) -> usize {
+        let [_, direct] = self.at_most_once_bytes;
+        direct
     }
 
     /// Returns the bytes of the waiting frames between the two ends of a link.
@@ -233,9 +241,14 @@ impl HopQueue {
     }
 
     fn count_taken(&mut self, queued: &QueuedFrame) {
-        self.bytes -= queued.frame.len();
-        if self.direct_bytes > 0 && queued.head.is_direct() {
-            self.direct_bytes -= queued.frame.len();
-        }
+        let is_direct = self.direct_bytes > 0 && queued.head.is_direct();
+        self.count_freed((is_direct, queued.is_at_most_once), queued.frame.len());
+    }
+
+    fn count_freed(&mut self, (is_direct, is_at_most_once): (bool, bool), bytes: usize) {
+        let [routed, direct] = &mut self.at_most_once_bytes;
+        self.bytes -= bytes;
+        self.direct_bytes -= if is_direct { bytes } else { 0 };
+        *if is_direct { direct } else { routed } -= if is_at_most_once { bytes } else { 0 };
     }
 }

@@ -1,5 +1,5 @@
-//! The streams of a slow hop: urgent records, forwarded publishes, background, and all others. Each write has all urgent
-//! records and a limited piece of the other streams, so nothing waits behind a long message.
+//! The streams of a slow hop: urgent records, urgent publishes, ordinary ones, background, and all others. Each write has all
+//! urgent records and a limited piece of the other streams, so nothing waits behind a long message.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -61,6 +61,9 @@ pub struct SlowHopWriter {
     urgent: HopRecordEncoder,
     others: HopRecordEncoder,
     forwards: HopRecordEncoder,
+    urgent_forwards: HopRecordEncoder,
+    /// Whether the peer reads `urgent_forwards`. Otherwise urgent publishes only go first in `forwards`.
+    pub has_urgent_stream: bool,
     pub background: BackgroundStream,
     /// The bytes of each non-urgent stream that are encoded ahead.
     part: usize,
@@ -85,6 +88,7 @@ pub struct HopWriteLimits {
     pub control: bool,
     pub others: usize,
     pub forwards: usize,
+    pub urgent_forwards: usize,
     pub background: usize,
 }
 
@@ -111,7 +115,7 @@ pub struct HopWrite {
 /// Decodes the bytes of a `SlowHopWriter` into frames and control messages.
 pub struct SlowHopReader {
     chunks: LinkStreamDemultiplexer,
-    decoders: [HopRecordDecoder; 4],
+    decoders: [HopRecordDecoder; 5],
 }
 
 /// A source that supplies no frames and no messages.
@@ -147,13 +151,15 @@ impl HopWriteSize {
 
 impl SlowHopWriter {
     pub fn new(compression: Option<CompressionWindow>, started: Instant) -> io::Result<SlowHopWriter> {
-        let (chunks, [urgent, others, forwards]) =
-            (LinkStreamMultiplexer::new(compression)?, <[HopRecordEncoder; 3]>::default());
+        let (chunks, [urgent, others, forwards, urgent_forwards]) =
+            (LinkStreamMultiplexer::new(compression)?, <[HopRecordEncoder; 4]>::default());
         Ok(SlowHopWriter {
             chunks,
             urgent,
             others,
             forwards,
+            urgent_forwards,
+            has_urgent_stream: true,
             background: BackgroundStream::default(),
             part: NON_URGENT_WRITE_BYTES_MIN,
             was_full: false,
@@ -175,6 +181,7 @@ impl SlowHopWriter {
     ) {
         self.part = size.0;
         source.refill(now);
+        self.encode_urgent_forwards(queue, now);
         self.encode_forwards(queue, source, now);
         while self.others.out.len() < self.part
             && let Some(queued) = { queue.lock().pop_non_urgent_non_publish() }
@@ -184,6 +191,8 @@ impl SlowHopWriter {
         // Urgent records are encoded last but written first, so that route changes arrive before the publishes that
         // followed them.
         source.refill(now);
+        self.encode_urgent_forwards(queue, now);
+        source.refill(now);
         self.encode_urgent(queue, source, now);
     }
 
@@ -191,6 +200,7 @@ impl SlowHopWriter {
     pub fn waiting_classes(&self) -> [bool; SendClass::ALL.len()] {
         SendClass::ALL.map(|class| match class {
             SendClass::Control => !self.control.is_empty(),
+            SendClass::Urgent => !self.urgent_forwards.out.is_empty(),
             SendClass::Messages => !self.forwards.out.is_empty(),
             SendClass::Replicas => !self.others.out.is_empty(),
             SendClass::Background => !self.background.is_empty(),
@@ -234,15 +244,16 @@ impl SlowHopWriter {
             control: true,
             others: limit(SendClass::Replicas, &self.others),
             forwards: limit(SendClass::Messages, &self.forwards),
+            urgent_forwards: limit(SendClass::Urgent, &self.urgent_forwards),
             background: if class == SendClass::Background { bytes } else { 0 },
         }
     }
 
     /// Returns the limits of a write of the encoded size, in which a long frame may have to pause.
     pub fn limits_of_encoded_size(&self, holds_long: bool) -> HopWriteLimits {
-        let [others, forwards] = [&self.others, &self.forwards]
+        let [others, forwards, urgent_forwards] = [&self.others, &self.forwards, &self.urgent_forwards]
             .map(|it| if holds_long && self.is_writing_long_frame(it) { 0 } else { self.part });
-        HopWriteLimits { control: true, others, forwards, background: 0 }
+        HopWriteLimits { control: true, others, forwards, urgent_forwards, background: 0 }
     }
 
     /// Returns the next write.
@@ -251,29 +262,34 @@ impl SlowHopWriter {
             self.release_control();
         }
         let mut write = std::mem::take(&mut self.next);
-        self.was_full = [(&self.others, limits.others), (&self.forwards, limits.forwards)]
-            .iter()
-            .any(|(stream, most)| stream.out.len() >= self.part.min(most.saturating_add(1)));
+        self.was_full = [
+            (&self.others, limits.others),
+            (&self.forwards, limits.forwards),
+            (&self.urgent_forwards, limits.urgent_forwards),
+        ]
+        .iter()
+        .any(|(stream, most)| stream.out.len() >= self.part.min(most.saturating_add(1)));
         let streams = [
             (&mut self.urgent, usize::MAX),
             (&mut self.others, limits.others),
             (&mut self.forwards, limits.forwards),
             (&mut self.background.encoder, limits.background.max(self.background.announcing)),
+            (&mut self.urgent_forwards, limits.urgent_forwards),
         ];
-        let [urgent, others, forwards, background] =
-            streams.map(|(HopRecordEncoder { out, uncounted, .. }, most)| {
-                let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
-                uncounted.move_to(&mut write.content, bytes.len());
-                if out.is_empty() {
-                    out.shrink_to(2 * NON_URGENT_WRITE_BYTES_MAX);
-                }
-                bytes
-            });
+        let parts = streams.map(|(HopRecordEncoder { out, uncounted, .. }, most)| {
+            let bytes: Vec<u8> = out.drain(..most.min(out.len())).collect();
+            uncounted.move_to(&mut write.content, bytes.len());
+            if out.is_empty() {
+                out.shrink_to(2 * NON_URGENT_WRITE_BYTES_MAX);
+            }
+            bytes
+        });
         self.background.handle_written();
-        write.has_question |= others.len() + forwards.len() + limits.background > 0;
+        let [_, others, forwards, _, urgent_forwards] = &parts;
+        write.has_question |= others.len() + forwards.len() + urgent_forwards.len() + limits.background > 0;
         write.takes_room |= write.has_question;
-        if urgent.len() + others.len() + forwards.len() + background.len() > 0 {
-            write.bytes.append(&mut self.chunks.write([&urgent, &others, &forwards, &background])?);
+        if parts.iter().any(|part| !part.is_empty()) {
+            write.bytes.append(&mut self.chunks.write(parts.each_ref().map(Vec::as_slice))?);
         }
         Ok(write)
     }
@@ -285,11 +301,20 @@ impl SlowHopWriter {
 
     /// Returns whether much of a long frame is still to be written.
     pub fn has_long_frame_pending(&self) -> bool {
-        self.is_writing_long_frame(&self.others) || self.is_writing_long_frame(&self.forwards)
+        [&self.others, &self.forwards, &self.urgent_forwards].iter().any(|it| self.is_writing_long_frame(it))
     }
 
     fn is_writing_long_frame(&self, stream: &HopRecordEncoder) -> bool {
         stream.out.len() > LONG_FRAME_THRESHOLD_BYTES.max(2 * self.part)
+    }
+
+    fn encode_urgent_forwards(&mut self, queue: &Mutex<HopQueue>, now: Instant) {
+        let stream = if self.has_urgent_stream { &mut self.urgent_forwards } else { &mut self.forwards };
+        while stream.out.len() < self.part
+            && let Some(queued) = { queue.lock().pop(true, &mut self.next.dropped, now) }
+        {
+            self.next.plain += append_queued_frame(stream, &queued);
+        }
     }
 
     fn encode_forwards(&mut self, queue: &Mutex<HopQueue>, source: &mut dyn HopFrameSource, now: Instant) {
@@ -297,7 +322,7 @@ impl SlowHopWriter {
             if self.frames_owed == 0 && self.encode_next_set_message(source, now) {
                 continue;
             }
-            let next = queue.lock().pop(&mut self.next.dropped, now);
+            let next = queue.lock().pop(false, &mut self.next.dropped, now);
             match next {
                 Some(queued) if self.background.offer(&queued) => {}
                 Some(queued) => {
@@ -380,7 +405,7 @@ impl SlowHopReader {
 
     /// Returns whether only the beginning of a background frame has arrived.
     pub fn awaits_background(&self) -> bool {
-        let [.., background] = &self.chunks.streams;
+        let [_, _, _, background, _] = &self.chunks.streams;
         !background.is_empty()
     }
 

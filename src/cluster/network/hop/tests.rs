@@ -48,7 +48,7 @@ proptest! {
         let frames: Vec<_> = frames.iter().map(|it| (way(9, it.0), frame_of(kind(it.1), it.2, it.3, &it.4))).collect();
         let mut encoder = HopRecordEncoder::default();
         frames.iter().for_each(|(way, frame)| encoder.encode_frame(way, frame));
-        let sent = LinkStreamMultiplexer::new(is_compressed.then_some(CompressionWindow::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b"", b""]).unwrap();
+        let sent = LinkStreamMultiplexer::new(is_compressed.then_some(CompressionWindow::Small)).unwrap().write([b"urgent", encoder.out.make_contiguous(), b"", b"", b""]).unwrap();
         let mut reader = LinkStreamDemultiplexer::new(is_compressed).unwrap();
         sent.chunks(piece).flat_map(|piece| [piece].into_iter().chain([&[][..]; 20])).for_each(|mut piece| while reader.read(&mut piece).unwrap() {});
         let mut read = Vec::new();
@@ -86,7 +86,7 @@ fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
     );
     assert_eq!(queue.take_urgent().1.len(), 1);
     let first: Vec<_> =
-        (0..40).filter_map(|_| queue.pop(&mut dropped, now + Duration::from_secs(11))).collect();
+        (0..40).filter_map(|_| queue.pop(false, &mut dropped, now + Duration::from_secs(11))).collect();
     let of_second = first.iter().filter(|queued| queued.head == way(2, 9)).count();
     assert!((15..=25).contains(&of_second) && dropped.stale == 1, "{of_second} {dropped:?}");
 }
@@ -110,7 +110,7 @@ fn the_wait_for_a_hop_counts_against_message_expiry() {
         queue.push(&way(1, 9), &frame, now);
     }
     let later = now + Duration::from_millis(2500);
-    let sent = std::iter::from_fn(|| queue.pop(&mut dropped, later)).map(|queued| {
+    let sent = std::iter::from_fn(|| queue.pop(false, &mut dropped, later)).map(|queued| {
         let (frame, _) = frame::LinkFrame::parse(&queued.frame).unwrap().unwrap();
         if frame.kind == kind::FORWARD_SKIP {
             return format!("{:?}", postcard::from_bytes::<ForwardSkip>(frame.body).unwrap());

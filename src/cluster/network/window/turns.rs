@@ -28,7 +28,9 @@ const BACKGROUND_EXTRA_WAIT: Duration = Duration::from_secs(1);
 pub enum SendClass {
     /// Routes, claims, the questions of a CONNECT, and dials to nodes that seem to be there.
     Control,
-    /// Forwarded publishes.
+    /// The publishes of `urgent` topics.
+    Urgent,
+    /// All other forwarded publishes.
     Messages,
     /// Replicas, sessions that move, and requests between nodes.
     Replicas,
@@ -38,13 +40,19 @@ pub enum SendClass {
 
 impl SendClass {
     /// All classes, in their order.
-    pub const ALL: [SendClass; 4] =
-        [SendClass::Control, SendClass::Messages, SendClass::Replicas, SendClass::Background];
+    pub const ALL: [SendClass; 5] = [
+        SendClass::Control,
+        SendClass::Urgent,
+        SendClass::Messages,
+        SendClass::Replicas,
+        SendClass::Background,
+    ];
 
     /// Returns the class's name in metrics.
     pub fn label(self) -> &'static str {
         match self {
             SendClass::Control => "control",
+            SendClass::Urgent => "urgent",
             SendClass::Messages => "messages",
             SendClass::Replicas => "replicas",
             SendClass::Background => "background",
@@ -297,10 +305,10 @@ impl SendWindow {
         let has_room = |id, class| match class {
             SendClass::Background => all < size,
             // Background cannot take the room of other classes. While answers are in time, a first piece for each peer needs
-            // none, nor does a first piece of control.
+            // none, nor does a first piece of control or of urgent messages.
             _ => {
                 let is_first = self.links[&id].flights.is_empty()
-                    || class == SendClass::Control && used[class as usize] == 0;
+                    || class <= SendClass::Urgent && used[class as usize] == 0;
                 all - background + background.min(size / 2) < size || !self.size.is_congested && is_first
             }
         };

@@ -35,7 +35,8 @@ impl ForwardStream {
     #[inline]
     pub fn ask_for_run(&self) {
         if self.log.has_messages_in_blocks()
-            && self.log.wants_load(self.next_to_send(), self.paging_window_bytes())
+            && (self.log.wants_load(self.next_to_send(), self.paging_window_bytes())
+                || self.ahead.awaited().is_some_and(|urgent| self.log.wants_load(urgent, 1)))
         {
             self.charge.budget().request_page_in();
         }
@@ -47,13 +48,14 @@ impl ForwardStream {
     pub fn is_blocked(&self) -> bool {
         !self.is_empty()
             && self.sent < self.first
-            && (self.is_paused || self.log.loaded_from(self.first).next().is_none())
+            && (self.pause.is_some() || self.log.loaded_from(self.first).next().is_none())
     }
 
     /// Returns the next run of paged-out forwards that must be loaded for sending. Each run is returned once.
     pub fn poll_load(&mut self) -> Option<MessageRun> {
         let (from, window) = (self.next_to_send(), self.paging_window_bytes());
-        self.log.backlog.poll_load(from, window)
+        let urgent = self.ahead.awaited().and_then(|urgent| self.log.backlog.poll_load(urgent, 1));
+        urgent.or_else(|| self.log.backlog.poll_load(from, window))
     }
 
     /// Adds the `forwards` that were loaded for a paged-out run. Returns `false` if the run is not needed any more.
@@ -72,7 +74,7 @@ impl ForwardStream {
         self.recount_accepted();
     }
 
-    fn next_to_send(&self) -> u64 {
+    pub(super) fn next_to_send(&self) -> u64 {
         self.first.max(self.sent + 1)
     }
 

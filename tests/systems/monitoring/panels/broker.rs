@@ -154,11 +154,15 @@ const PANELS: &[Panel] = &[
     },
     Panel {
         title: "Messages dropped by reason",
-        queries: &[events("rumormq_messages_dropped_total{@}", "reason", "{{reason}}")],
-        colors: &[("offline|expired", GREY)],
+        queries: &[
+            events("rumormq_messages_dropped_total{@}", "reason", "{{reason}}"),
+            events("rumormq_messages_replaced_total{@}", "", "replaced"),
+        ],
+        colors: &[("offline|expired|replaced", GREY)],
         if_empty: "No message was dropped",
         shows: "Messages that were not delivered or not retained. docs/reference/limits.md has the limit behind each reason.",
-        healthy: "empty, except for offline: these are QoS 0 messages for clients that are not connected.",
+        healthy: "empty, except for offline: these are QoS 0 messages for clients that are not connected. \
+                  replaced is no loss: a newer message of a latest_only topic has taken the place.",
         ..WARNINGS
     },
     Panel {

@@ -43,6 +43,7 @@ export function Change({ to, body, disabled, discard, applied }: ChangeProps): J
       </div>
       <Problem text={checked?.removes.length ? `This removes ${checked.removes.join(", ")}.` : undefined} />
       <Problem text={checked?.deletes.length ? `This deletes ${checked.deletes.join("; ")}.` : undefined} />
+      <Problem text={checked?.warnings.length ? `Warning: ${checked.warnings.join("; ")}.` : undefined} />
       {checked && <Difference text={checked.difference} />}
       <Unanswered missing={last?.answer.missing} />
     </>

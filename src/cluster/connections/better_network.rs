@@ -1,0 +1,85 @@
+//! Moves links to [better networks](crate::cluster::network::addresses::NetworkRanks).
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use futures_util::stream::{FuturesUnordered, StreamExt};
+
+use super::dial_host::run_dialed_connection;
+use crate::cluster::Cluster;
+use crate::cluster::membership::Link;
+use crate::cluster::network::addresses::PresentNetwork;
+use crate::cluster::network::dialer::{DialTargetStatus, DialUrgency, NodeDialTarget};
+use crate::cluster::network::link::LinkHello;
+use crate::cluster::network::link_state::is_slow;
+use crate::cluster::network::window::{DialTurns, SendClass};
+use crate::cluster::transport::Dial;
+use crate::machine::{clock, spawn};
+
+/// Tries the other addresses of linked members, where that is due. The node that has dialled a link does this, because the other
+/// end lets only that node replace it.
+pub fn seek_better_networks(cluster: &Arc<Cluster>, turns: &mut DialTurns, now: Instant) {
+    let Cluster { context, transport, .. } = &**cluster;
+    let (ranks, mut sought) = (&context.config.addressing.ranks, Vec::new());
+    for link in context.peers.links().filter(|link| link.dialled_by == *context.name_of_node()) {
+        let (name, network) = (&link.incarnation_id.name, link.pings.lock().network);
+        if !is_slow(network) && ranks.0.is_empty() {
+            continue;
+        }
+        let (advertised, has_moved) =
+            (context.members.address_of(&link.incarnation_id), transport.has_just_moved(name, now));
+        let addresses = transport.locator.book().candidates(name, advertised);
+        let addresses = ranks.worth_trying(present_network(&link), addresses, has_moved);
+        if addresses.is_empty() {
+            continue;
+        }
+        sought.push(name.clone());
+        let urgency = if network.is_thin { DialUrgency::Full } else { DialUrgency::Improvable };
+        let status = DialTargetStatus { urgency, heard: has_moved, held: false, courtesy: Duration::ZERO };
+        let take_room = || turns.take(SendClass::Background, network, now);
+        let target = NodeDialTarget::BetterNetwork(name.clone());
+        if transport.dialer().begin(&target, status, network, take_room, now).is_some() {
+            let cluster = cluster.clone();
+            spawn(async move {
+                replace_by_better(&cluster, &link, addresses).await;
+                cluster.transport.dialer().end(&target, Duration::ZERO, false);
+                cluster.transport.wake_topology_task();
+            });
+        }
+    }
+    transport.dialer().retain_better_networks(&sought);
+}
+
+fn present_network(link: &Link) -> PresentNetwork {
+    let network = link.pings.lock().network;
+    // A link keeps its address when its network turns slow, so its shortest round trip may be that of a former network.
+    let shortest = link.round_trip().max(network.shortest());
+    PresentNetwork { address: link.remote, is_slow: is_slow(network), shortest, queueing: network.queueing }
+}
+
+/// Connects to all `addresses`, and starts a link on each connection that is better than `link`. The first one to the member stays.
+async fn replace_by_better(cluster: &Arc<Cluster>, link: &Link, addresses: Vec<SocketAddr>) {
+    let (transport, began) = (&cluster.transport, clock::now());
+    let dial = Dial { plan: transport.seed_plan(), round_trip: Some(link.round_trip()), is_metered: true };
+    let connect = async |address| (address, transport.connect(address, dial).await);
+    let mut attempts = FuturesUnordered::from_iter(addresses.into_iter().map(connect));
+    while let Some((address, opened)) = attempts.next().await {
+        let ranks = &cluster.context.config.addressing.ranks;
+        if opened.is_err() || !ranks.is_better(present_network(link), address, clock::since(began)) {
+            continue;
+        }
+        let (cluster, end, id, former) = (cluster.clone(), link.incarnation_id.clone(), link.id, link.remote);
+        spawn(async move {
+            let accepts = |hello: &LinkHello| {
+                let present = cluster.context.peers.link_to(&end.name);
+                let is_wanted = hello.incarnation_id == end && present.is_none_or(|it| it.id == id);
+                if is_wanted {
+                    tracing::info!(peer = %end, from = %former, to = %address, "the link changes to a better network");
+                }
+                is_wanted
+            };
+            run_dialed_connection(&cluster, address, opened, dial, &accepts).await;
+        });
+    }
+}
