@@ -8,6 +8,7 @@
 | `requests` | Each other node asks the first every 3 s, with a new reply topic. |
 | `reading` | Each second, each other node sends a reading to the first. |
 | `all` | Each second, each node sends a reading to subscribers on all nodes. |
+| `alarm` | 6,000 readings of the last node wait after a partition. When they flow, another client there publishes on `plant/alarm`. |
 | `laggard` | The last node is slow, and the others are on a LAN. It and the first subscribe to 50 messages of 1 kB a second. |
 """
 
@@ -31,6 +32,7 @@ from kit.scenarios import Figures, Meter, paced
 # The seconds over which the idle traffic is measured.
 IDLE_SECONDS = 20
 RETAINED_TOPICS = 200
+WAITING_READINGS = 6000
 # Each of the three publishers of `laggard` skips its turn with so many unacknowledged messages. Many clients allow 20.
 LAGGARD_IN_FLIGHT = 7
 
@@ -87,6 +89,26 @@ def measure(cluster: Contender, name: str, seconds: float, patience: float) -> F
         "p95": sorted(times)[math.ceil(0.95 * len(times)) - 1],
         "false_deaths": cluster.all_deaths() - deaths,
     }
+
+
+def alarm(cluster: Contender, patience: float) -> Figures:
+    last, deadline = len(cluster.hosts) - 1, time.monotonic() + patience
+    with Clients(cluster.hosts) as clients:
+        office = clients.connected("office", cluster.hosts[0], "plant/#", is_persistent=True)
+        sensor, panel = (clients.connected(name, cluster.hosts[last]) for name in ("sensor", "panel"))
+        cluster.network.channel.unplug(last)
+        time.sleep(IDLE_SECONDS)
+        for number in range(WAITING_READINGS):
+            poll(lambda: len(sensor.in_flight) < 100, deadline - time.monotonic(), 0.01)
+            sensor.publish("plant/level", number, 1, READING_BYTES)
+        poll(lambda: not sensor.in_flight, PATIENCE)
+        cluster.network.channel.unplug(last, False)
+        poll(lambda: office.arrivals, patience, 0.01)
+        began = time.monotonic()
+        panel.publish("plant/alarm", -1, 1, READING_BYTES)
+        poll(lambda: len(set(office.numbers())) > WAITING_READINGS, patience)
+        times = dict(reversed(office.arrivals))
+    return {"alarm_after": times.get(-1, math.inf) - began, "readings_after": times.get(WAITING_READINGS - 1, math.inf) - began}
 
 
 def latencies(habit: Habit, began: list[float]) -> list[float]:
