@@ -38,9 +38,9 @@ fn extra_bytes(script: &mut Script, pause: Millis, mut step: impl FnMut(&mut Scr
     sent(script).saturating_sub(idle)
 }
 
-/// Starts nodes on a LAN, and a last one whose lines carry 64 kbit/s.
-fn with_laggard(seed: u64, nodes: usize) -> Script {
-    let (mut script, line) = (Script::new(seed, nodes - 1, |_| {}), Line { delay: 10, loss: 0.0, rate: 8 });
+/// Starts nodes on a LAN, and a last one whose lines carry 64 kbit/s with this delay.
+fn with_laggard(seed: u64, nodes: usize, delay: Millis) -> Script {
+    let (mut script, line) = (Script::new(seed, nodes - 1, |_| {}), Line { delay, loss: 0.0, rate: 8 });
     let ways = (1..nodes).flat_map(|node| [((node, nodes), line), ((nodes, node), line)]);
     script.nodes.world.network().lines.extend(ways);
     script.start(nodes);
@@ -149,7 +149,7 @@ fn gathered_claims_still_tell_clients_apart_and_a_new_session_is_found_at_once()
 fn a_node_that_lags_slows_nobody_else_and_loses_nothing() {
     const EACH: usize = 300;
     isolated(|seed| {
-        let (mut script, mut random) = (with_laggard(seed, 4), Random::of(seed, 0));
+        let (mut script, mut random) = (with_laggard(seed, 4, 10), Random::of(seed, 0));
         let [fast, slow] = [1, 4].map(|node| display(&mut script, node, "plant/#"));
         script.nodes.world.run(2 * MINUTE);
         // Any of the three may have the slow node as its keeper.
@@ -173,9 +173,25 @@ fn a_node_that_lags_slows_nobody_else_and_loses_nothing() {
 
 #[test]
 #[ignore = "slow"]
+fn a_long_round_trip_to_one_node_does_not_pace_the_publishers_of_a_lan() {
+    isolated(|seed| {
+        let mut script = with_laggard(seed, 4, 500);
+        let slow = display(&mut script, 4, "plant/#");
+        script.nodes.world.run(2 * MINUTE);
+        let (sensor, began) = (script.client(1, "sensor"), script.nodes.world.now());
+        (0..100).for_each(|number| script.publish(&sensor, "plant/level", &number.to_string(), false));
+        let time = (script.nodes.world.now() - began) / 100;
+        println!("a publisher that waits for each PUBACK needs {time} ms for one");
+        assert!(time < 250, "the round trip is 1000 ms");
+        script.awaits("the slow node has all", MINUTE, |_| slow.messages() == 100);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn commands_expire_while_they_wait_for_a_full_link() {
     isolated(|seed| {
-        let (mut script, mut random) = (with_laggard(seed, 2), Random::of(seed, 0));
+        let (mut script, mut random) = (with_laggard(seed, 2, 10), Random::of(seed, 0));
         let (valve, controller) = (script.subscriber(2, "valve", "valve"), script.client(1, "controller"));
         script.nodes.world.run(2 * MINUTE);
         for number in 0..60 {

@@ -8,7 +8,8 @@ use crate::cluster::network::link_state::FAST;
 
 /// A stream advances while acknowledgements come within this time.
 const STREAM_PROGRESS_ACK_TIMEOUT: Duration = Duration::from_secs(30);
-/// A slow peer lags if a forward has waited for it for this time and two round trips.
+/// A slow peer lags if a forward has waited for it for this time. Its round trip is no excuse: that grows with the queue of
+/// other nodes' messages, and publishers with few messages in flight would follow it.
 const SLOW_PEER_LAGS_AFTER: Duration = Duration::from_millis(100);
 
 /// The reason why forwards to a live peer do not advance.
@@ -36,23 +37,22 @@ impl ForwardStallReason {
 impl Peer {
     /// Returns whether the peer has a link with the round trip of a LAN, and is reached over it.
     pub fn is_on_lan(&self) -> bool {
-        let link = self.link().filter(|_| self.destination_and_first_relay().is_none());
-        // Probes forget a LAN sooner than the link's own shortest round trip does.
-        link.is_some_and(|it| it.pings.lock().network.shortest() <= FAST)
-            && self.gauge.lock().round_trip() <= FAST
+        let Some(link) = self.link().filter(|_| self.destination_and_first_relay().is_none()) else {
+            return false;
+        };
+        // Probes forget a LAN sooner than the link's shortest round trip does. But a node that happens to probe only a slow
+        // member takes all its network for slow, so the link's recent answers count, too.
+        let probed = link.pings.lock().network.shortest();
+        let gauge = self.gauge.lock();
+        gauge.round_trip() <= FAST
+            && (probed <= FAST || gauge.recent_round_trip().is_some_and(|it| it <= FAST))
     }
 
-    /// Returns whether forwards queue for the peer because its network is slow. A peer on a LAN does not lag: its processor is the
+    /// Returns whether forwards wait for the peer because its network is slow. A peer on a LAN does not lag: its processor is the
     /// limit then, and storing its messages would only add work.
     pub fn lags(&self, now: Instant) -> bool {
-        let (waited, delay) = {
-            let state = self.state.lock();
-            (state.stream.backlog(now).oldest, state.stream.delay())
-        };
-        waited >= SLOW_PEER_LAGS_AFTER + 2 * delay.round_trip
-            && self.is_reachable()
-            && !self.is_far()
-            && !self.is_on_lan()
+        let waited = self.state.lock().stream.backlog(now).oldest;
+        waited >= SLOW_PEER_LAGS_AFTER && self.is_reachable() && !self.is_far() && !self.is_on_lan()
     }
 
     /// Returns whether publishers wait for the peer's acknowledgements at present, if it can be reached.

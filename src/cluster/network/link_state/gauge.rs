@@ -193,6 +193,11 @@ impl LinkQualityGauge {
         self.round_trips.shortest()
     }
 
+    /// Returns the mean of the recent round trips, with their time in queues, if there was an answer.
+    pub fn recent_round_trip(&self) -> Option<Duration> {
+        Some(self.round_trips.smoothed()).filter(|it| !it.is_zero())
+    }
+
     /// Returns the extra time to wait for the answer to a ping, from the slowest recent answers and the packet loss.
     pub fn extra_ping_timeout(&self) -> Duration {
         let for_loss = PING_EXTRA_TIMEOUT_MAX
