@@ -153,6 +153,9 @@ def visits(clients: Clients, is_persistent: bool) -> Habit:
             visitor.publish(f"plant/{visitor.name}", number, 1, READING_BYTES)
             poll(lambda: not visitor.in_flight, PATIENCE, 0.02)
 
+    # The first visit creates a persistent session, which is no habit.
+    for number in range(-5 * len(hosts), 0):
+        visit(number)
     return Habit(len(hosts), lambda number: clients.threads.submit(visit, number), lambda _: [office])
 
 
