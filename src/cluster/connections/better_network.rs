@@ -24,7 +24,8 @@ pub fn seek_better_networks(cluster: &Arc<Cluster>, turns: &mut DialTurns, now: 
     let (ranks, mut sought) = (&context.config.addressing.ranks, Vec::new());
     for link in context.peers.links().filter(|link| link.dialled_by == *context.name_of_node()) {
         let (name, network) = (&link.incarnation_id.name, link.pings.lock().network);
-        if !is_slow(network) && ranks.0.is_empty() {
+        let is_silent = link.is_silent();
+        if !is_slow(network) && !is_silent && ranks.0.is_empty() {
             continue;
         }
         let (advertised, has_moved) =
@@ -35,9 +36,13 @@ pub fn seek_better_networks(cluster: &Arc<Cluster>, turns: &mut DialTurns, now: 
             continue;
         }
         sought.push(name.clone());
-        let urgency = if network.is_thin { DialUrgency::Full } else { DialUrgency::Improvable };
+        let (urgency, class) = match (is_silent, network.is_thin) {
+            (true, _) => (DialUrgency::Reached, SendClass::Control),
+            (false, true) => (DialUrgency::Full, SendClass::Background),
+            (false, false) => (DialUrgency::Improvable, SendClass::Background),
+        };
         let status = DialTargetStatus { urgency, heard: has_moved, held: false, courtesy: Duration::ZERO };
-        let take_room = || turns.take(SendClass::Background, network, now);
+        let take_room = || turns.take(class, network, now);
         let target = NodeDialTarget::BetterNetwork(name.clone());
         if transport.dialer().begin(&target, status, network, take_room, now).is_some() {
             let cluster = cluster.clone();
@@ -55,13 +60,23 @@ fn present_network(link: &Link) -> PresentNetwork {
     let network = link.pings.lock().network;
     // A link keeps its address when its network turns slow, so its shortest round trip may be that of a former network.
     let shortest = link.round_trip().max(network.shortest());
-    PresentNetwork { address: link.remote, is_slow: is_slow(network), shortest, queueing: network.queueing }
+    PresentNetwork {
+        address: link.remote,
+        is_slow: is_slow(network),
+        is_silent: link.is_silent(),
+        shortest,
+        queueing: network.queueing,
+    }
 }
 
 /// Connects to all `addresses`, and starts a link on each connection that is better than `link`. The first one to the member stays.
 async fn replace_by_better(cluster: &Arc<Cluster>, link: &Link, addresses: Vec<SocketAddr>) {
     let (transport, began) = (&cluster.transport, clock::now());
-    let dial = Dial { plan: transport.seed_plan(), round_trip: Some(link.round_trip()), is_metered: true };
+    let dial = Dial {
+        plan: transport.seed_plan(),
+        round_trip: (!link.is_silent()).then(|| link.round_trip()),
+        is_metered: true,
+    };
     let connect = async |address| (address, transport.connect(address, dial).await);
     let mut attempts = FuturesUnordered::from_iter(addresses.into_iter().map(connect));
     while let Some((address, opened)) = attempts.next().await {

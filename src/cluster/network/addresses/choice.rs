@@ -25,6 +25,8 @@ pub struct PresentNetwork {
     /// The address that this node has dialled.
     pub address: SocketAddr,
     pub is_slow: bool,
+    /// Whether the link gets no answers. Any network that works is better then.
+    pub is_silent: bool,
     /// The round trip without queues.
     pub shortest: Duration,
     /// The time that packets wait in queues.
@@ -48,6 +50,7 @@ impl NetworkRanks {
         let present = self.rank(link.address);
         addresses.retain(|it| {
             self.rank(*it) < present
+                || link.is_silent && *it != link.address
                 || link.is_slow && self.rank(*it) == present && (has_moved || *it != link.address)
         });
         self.sort(&mut addresses);
@@ -62,7 +65,7 @@ impl NetworkRanks {
         let is_emptier =
             took <= link.shortest + ROUND_TRIP_MARGIN && 8 * (took + ROUND_TRIP_MARGIN) < link.queueing;
         let (rank, present) = (self.rank(address), self.rank(link.address));
-        rank < present || rank == present && (is_shorter || is_emptier)
+        link.is_silent || rank < present || rank == present && (is_shorter || is_emptier)
     }
 
     fn rank(&self, address: SocketAddr) -> usize {
@@ -80,7 +83,13 @@ mod tests {
 
     fn radio(queueing_ms: u64) -> PresentNetwork {
         let ms = Duration::from_millis;
-        PresentNetwork { address: at(1), is_slow: true, shortest: ms(40), queueing: ms(queueing_ms) }
+        PresentNetwork {
+            address: at(1),
+            is_slow: true,
+            is_silent: false,
+            shortest: ms(40),
+            queueing: ms(queueing_ms),
+        }
     }
 
     #[test]
@@ -99,6 +108,15 @@ mod tests {
         assert_eq!(ranks.worth_trying(radio(0), vec![at(1), at(2), at(3)], true), [at(3), at(1)]);
         assert!(ranks.is_better(radio(0), at(3), Duration::from_secs(1)));
         assert!(!ranks.is_better(radio(900), at(2), Duration::ZERO));
+    }
+
+    #[test]
+    fn a_silent_link_gives_way_to_any_other_network() {
+        let ranks = NetworkRanks(vec!["10.1.0.0/16".parse().unwrap()]);
+        let cable = PresentNetwork { is_slow: false, is_silent: true, shortest: Duration::ZERO, ..radio(0) };
+        assert_eq!(ranks.worth_trying(cable, vec![at(1), at(2)], false), [at(2)]);
+        assert!(ranks.is_better(cable, at(2), Duration::from_secs(1)));
+        assert!(!ranks.is_better(PresentNetwork { is_silent: false, ..cable }, at(2), Duration::ZERO));
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub enum DialUrgency {
     Improvable,
     /// Likewise, and the link's network is full.
     Full,
-    /// The node is reached already: through others, or over the less suitable transport.
+    /// The node is reached already: through others, over the less suitable transport, or over a link that is silent.
     Reached,
     /// Nothing suggests that the node is there. But a network may block datagrams and still allow links.
     Dead,
