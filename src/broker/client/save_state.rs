@@ -247,6 +247,15 @@ impl ClientState {
         }
     }
 
+    /// Like [`ClientState::note_record_unsaved`], for a change that no client learns of. No output waits for it.
+    pub fn note_unsaved_internal_record_change(&mut self) {
+        if let Some(saving) = &mut self.save_state {
+            saving.is_record_changed = true;
+            saving.note();
+        }
+        self.note_unsaved_internal_change();
+    }
+
     /// Notes that something other than the session's messages has changed, too, and holds back the client's output
     /// until that is stored. So a SUBACK waits for its subscriptions.
     pub fn note_record_unsaved(&mut self) {

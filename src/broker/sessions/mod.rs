@@ -139,7 +139,7 @@ impl Sessions {
             }
             let ClientState { record, session, .. } = &mut *state;
             if record.lineage.stop_merge_log(session, &record.subscriptions) {
-                state.note_record_unsaved();
+                state.note_unsaved_internal_record_change();
             }
         }
     }
