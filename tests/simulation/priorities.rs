@@ -101,6 +101,52 @@ fn an_alarm_overtakes_a_backlog_at_a_relay() {
     });
 }
 
+#[test]
+#[ignore = "slow"]
+fn alarms_are_prompt_for_as_long_as_a_backlog_arrives_from_the_keeper() {
+    isolated(|seed| {
+        let network = NetworkProfile { nodes: 2, ..named("radio") };
+        let mut script = Script::configured_on(seed, 2, network, 3 * MINUTE, with_classes);
+        // A new cluster notes the subscription for a merge, and drops that note while the keeper is far behind.
+        let office = script.connect(1, lasting("office"));
+        script.subscribe(&office, "plant/#");
+        let panels = [1, 2].map(|node| script.client(node, format!("panel{node}").leak()));
+        script.separate(&[2], &[1], true);
+        send_readings(&mut script, 2, 4000);
+        script.separate(&[2], &[1], false);
+        script.awaits("the first readings", MINUTE, |_| office.messages() > 0);
+        for number in (0..).take_while(|_| office.messages() < 4000) {
+            let time = raise_alarm(&mut script, &panels[number % 2], &office, &format!("alarm {number}"));
+            assert!(time <= 4000, "alarm {number} takes {time} ms");
+            script.nodes.world.run(1000);
+        }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_topic_in_both_lists_never_goes_back_to_an_older_value() {
+    isolated(|seed| {
+        let mut script = on("radio", seed, 3, |config| {
+            with_classes(config);
+            config.urgent.clone_from(&config.latest_only);
+        });
+        let (office, car) = (office(&mut script, 1), script.client(3, "car"));
+        script.separate(&[3], &[1, 2], true);
+        for number in 0..40 {
+            (0..40).for_each(|at| car.send("plant/level", &format!("reading {number} {at}")));
+            car.send("plant/3/position", &number.to_string());
+            script.nodes.world.run(300);
+            script.awaits("room below the Receive Maximum", MINUTE, |_| car.answers() + 500 > 41 * number);
+        }
+        script.separate(&[3], &[1, 2], false);
+        script.awaits("all readings", 2 * MINUTE, |_| office.has_got("reading 39 39"));
+        let positions =
+            Vec::from_iter(script.payloads(&office).iter().filter_map(|it| it.parse::<u8>().ok()));
+        assert!(positions.is_sorted() && positions.last() == Some(&39), "{positions:?}");
+    });
+}
+
 /// `WITH` names another network.
 #[test]
 #[ignore = "slow"]

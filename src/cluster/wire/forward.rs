@@ -277,10 +277,11 @@ pub fn is_urgent_at_most_once(frame: LinkFrame<'_>) -> bool {
             .is_some_and(|rest| postcard::from_bytes(rest).is_ok_and(is_urgent_number))
 }
 
-/// Returns the topic and the retain flag of a frame's message, unless it is for a group.
+/// Returns the topic and the retain flag of a frame's message, unless it is for a group, or is an early copy. Without its copy,
+/// a forward would arrive after the copy of a newer one.
 pub fn replaceable_topic(frame: &[u8]) -> Option<(&str, bool)> {
-    let head = ParsedForward::of(frame)?.head;
-    head.shares.is_empty().then_some((head.topic, head.retain))
+    let ParsedForward { after, head, .. } = ParsedForward::of(frame)?;
+    (after.is_none() && head.shares.is_empty()).then_some((head.topic, head.retain))
 }
 
 /// Returns the frame to send for a forward whose message is left out. It is empty for QoS 0.

@@ -3,7 +3,7 @@
 use std::hash::Hash;
 
 use super::ForwardStream;
-use crate::backlog::{LatestOnlyMessage, NewestMessages};
+use crate::backlog::{BacklogEntry, LatestOnlyMessage, NewestMessages};
 use crate::cluster::stream::log::Forward;
 
 impl ForwardStream {
@@ -16,9 +16,9 @@ impl ForwardStream {
         let setting = &self.charge.budget().blocks().latest_only;
         let newest = self.newest.get_or_insert_with(|| Box::new(NewestMessages::new(setting.clone(), last)));
         for older in newest.handle_queued(new, self.sent.max(self.acked)) {
-            let Some(removed) = (older >= self.first).then(|| self.log.remove(older)).flatten() else {
-                continue;
-            };
+            let may_go = older >= self.first
+                && self.log.entry(older).is_none_or(|it| !is_urgent_and_sent(it, self.sent_ever));
+            let Some(removed) = may_go.then(|| self.log.remove(older)).flatten() else { continue };
             newest.count_replaced(1);
             let receipt = removed.and_then(|forward| forward.receipt);
             self.receipts -= usize::from(receipt.is_some());
@@ -34,11 +34,16 @@ impl ForwardStream {
 
     /// Returns whether a forward is from before the setting applied, and a newer one of its topic waits.
     pub(super) fn is_replaced(&self, forward: &Forward) -> bool {
-        self.newest
-            .as_ref()
-            .zip(as_latest_only(forward))
-            .is_some_and(|(newest, it)| newest.replaces_unknown(it))
+        self.newest.as_ref().zip(as_latest_only(forward)).is_some_and(|(newest, it)| {
+            newest.replaces_unknown(it) && !is_urgent_and_sent(forward, self.sent_ever)
+        })
     }
+}
+
+/// Returns whether a forward may still arrive on a former link or path, after the early copy of its successor. It has to stay, so
+/// that its own early copy goes first.
+fn is_urgent_and_sent(forward: &Forward, sent_ever: u64) -> bool {
+    forward.sequence <= sent_ever && forward.is_urgent()
 }
 
 /// Returns `None` for a forward to groups or queues, which get every message.
