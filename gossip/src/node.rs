@@ -116,6 +116,8 @@ pub struct Node {
     mesh: Mesh,
     /// Whether the live members have changed since the mesh was told.
     mesh_stale: bool,
+    /// Whether a member has come, gone or changed its state since [`Node::poll_member_change`].
+    has_member_change: bool,
     /// When the last tick was, and when the next one is due.
     last_tick: (Instant, Instant),
     /// The link reports that peers have got, and the order in which peers get digests.
@@ -243,6 +245,7 @@ impl Node {
             paths: paths::ReachableMembers::default(),
             mesh: Mesh::new(config.full_mesh_up_to),
             mesh_stale: false,
+            has_member_change: false,
             last_tick: (now, now),
             beat_state: BeatState::default(),
             repairs: BTreeMap::new(),

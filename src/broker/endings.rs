@@ -143,7 +143,8 @@ impl SessionTerminator {
             !state.record.lineage.ancestry.is_served && state.connected(client) != client.last_claim();
         let expiry = state.record.expiry;
         drop(state);
-        is_adopted && self.context.cluster().is_some_and(|it| it.sets.may_have_unseen_connection(expiry, now))
+        is_adopted
+            && self.context.cluster().is_some_and(|it| it.context.may_have_unseen_connection(expiry, now))
     }
 
     /// Returns whether a due will has to wait, because another node may publish it or may have done so.

@@ -14,7 +14,7 @@ use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
 use super::wire::{DISKLESS_NODE_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_KEY, NODE_ZONE_KEY};
 use crate::backlog::BlockStore;
-use crate::store::KnownPeer;
+use crate::store::StoredMembers;
 
 /// The settings of the cluster, resolved.
 #[derive(Clone)]
@@ -31,10 +31,8 @@ pub struct ClusterConfig {
     pub addressing: OwnAddressSettings,
     /// The members to contact first, each `HOST:PORT`.
     pub seeds: Vec<String>,
-    /// Members that this node met before it was restarted.
-    pub known: Vec<KnownPeer>,
-    /// For each member in `known`: its further addresses, and whether it has a data directory.
-    pub hints: std::collections::BTreeMap<rumormq_gossip::NodeName, crate::store::MemberDiscoveryHints>,
+    /// The members that this node knew before it was restarted.
+    pub remembered: StoredMembers,
     /// Whether this node has no data directory.
     pub is_diskless: bool,
     /// The data directory's record of this node's previous incarnation.
@@ -43,10 +41,6 @@ pub struct ClusterConfig {
     pub founded: Option<u64>,
     /// Whether all other members had left the cluster before this node was restarted.
     pub was_last: bool,
-    /// The last incarnations of the members that had left before the restart, the latest departure first.
-    pub departed: Vec<IncarnationId>,
-    /// The last incarnation of each other member, as stored before the restart.
-    pub last_starts: Vec<IncarnationId>,
     /// The keys that protect the traffic between nodes. `None` on loopback.
     pub keys: Option<ClusterKeys>,
     /// Certificates for links. `None` if only the cookie protects them.

@@ -73,7 +73,7 @@ impl InFlightPublishFences {
         patience: Duration,
         afar: bool,
     ) -> InFlightPublishWaitResult {
-        let missing = self.sets.possible_origins().into_keys().collect();
+        let missing = self.sets.origins.possible().into_keys().collect();
         let mut result = InFlightPublishWaitResult { received: Vec::new(), missing };
         let mut nodes = JoinSet::new();
         for peer in self.context.peers.all() {

@@ -86,7 +86,7 @@ impl EndedOriginForwarder {
     ) {
         let Some(answer) = self.context.try_peer_request_permit() else { return };
         if !self.readers.knows(origin_id_of(&origin)) {
-            self.sets.note_unconfirmed_origins([origin.clone()]);
+            self.sets.origins.note_unconfirmed_origins([origin.clone()]);
             self.readers.meet_origins([origin_id_of(&origin)]);
         }
         let (received, now) = (self.streams.inbound().stream(&origin), clock::now());
@@ -133,7 +133,7 @@ impl EndedOriginForwarder {
                 Some(to) if name.origin != me && self.context.is_protocol_compatible(&to) => {
                     self.send_inherited(name, &to, now)
                 }
-                _ => self.streams.expire_inherited_forwards(name, self.sets.started(), now),
+                _ => self.streams.expire_inherited_forwards(name, self.context.started(), now),
             }
         }
         if !names.is_empty() {

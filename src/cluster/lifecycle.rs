@@ -24,9 +24,9 @@ impl Cluster {
     /// Starts the tasks that communicate with other nodes.
     pub async fn start(self: &Arc<Self>, endpoint: ClusterSockets) -> Result<(), StartError> {
         self.streams.pause_behind_inherited_streams(&self.context.me(), clock::now());
-        self.sets.review_heirs();
+        self.sets.origins.review_heirs();
         let had = self.streams.inbound().received();
-        self.sets.note_unconfirmed_origins(
+        self.sets.origins.note_unconfirmed_origins(
             had.keys().filter(|it| it.name != *self.context.name_of_node()).cloned(),
         );
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);

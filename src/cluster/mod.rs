@@ -8,7 +8,7 @@
 //!
 //! | module | part | job |
 //! |---|---|---|
-//! | `lifecycle`, `tick`, `timekeeping`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
+//! | `lifecycle`, `tick`, `absences`, `timekeeping`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
 //! | `replicas` | `Replicas` | lets sessions survive the loss of their machine |
 //! | `handover` | `Handovers` | moves sessions between nodes |
 //! | `heirs` | `EndedOriginForwarder` | delivers the streams of origins that have ended |
@@ -17,6 +17,7 @@
 //! | `fences` | `InFlightPublishFences` | waits for publishes that are on their way |
 //! | `requests` | `InterNodeRequests` | sends requests to other nodes, and answers theirs |
 //! | `shared` | `SharedMessageStore` | keeps messages of shared subscriptions until a member has them |
+//! | `catch_all` | `CatchAllRoutes` | keeps publishes for members whose routes no peer can tell |
 //! | `paths` | `PeerPaths` | publishes this node's links, and gives each peer its path |
 //! | `sets` | `ReplicatedSets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | `forward` | `ForwardStreams` | sends publishes to other nodes, and keeps them until these have them |
@@ -24,7 +25,7 @@
 //! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and chooses the nodes to dial |
 //! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the paths to them |
 //! | `wan_link` | | is the WAN link, the one connection between two sites |
-//! | `membership` | | knows the other nodes |
+//! | `membership` | | knows the other nodes: the roster has the state of each |
 //! | `observe`, `config` | | have counters and events, and the settings |
 //! | `stream` | | has the two ends of a stream |
 //! | `host` | | is the interface to the broker |
@@ -35,7 +36,9 @@
 //! | `time` | `ClusterClock` | decides the cluster's time |
 //! | `wakeups` | | has the signals and common deadlines that tasks wait for |
 
+mod absences;
 pub mod activity;
+mod catch_all;
 pub mod config;
 mod connections;
 pub mod context;
@@ -70,6 +73,7 @@ use std::sync::{Arc, Weak};
 
 use rumormq_gossip::Winner;
 
+use catch_all::CatchAllRoutes;
 pub use config::ClusterConfig;
 pub use connections::ClusterSockets;
 use connections::LastSeenSiteTopology;
@@ -105,6 +109,8 @@ pub struct Cluster {
     /// The links to other nodes, and the means to find these.
     pub transport: Arc<ClusterTransport>,
     paths: PeerPaths,
+    /// Keeps publishes for members whose routes are not known.
+    pub catch_all: Arc<CatchAllRoutes>,
     /// Publishes on their way from and to other nodes.
     pub streams: Arc<ForwardStreams>,
     /// Messages of shared subscriptions that no member has acknowledged.
@@ -143,8 +149,14 @@ impl Cluster {
                 streams.clone(),
                 cluster.clone(),
             ));
-            let shared = Arc::new(SharedMessageStore::new(context.clone(), sets.clone()));
-            let requests = Arc::new(InterNodeRequests::new(context.clone(), transport.clone(), sets.clone()));
+            let catch_all = Arc::new(CatchAllRoutes::new(
+                context.clone(),
+                transport.clone(),
+                streams.clone(),
+                sets.clone(),
+            ));
+            let shared = Arc::new(SharedMessageStore::new(context.clone()));
+            let requests = Arc::new(InterNodeRequests::new(context.clone(), transport.clone()));
             let fences = Arc::new(InFlightPublishFences::new(context.clone(), streams.clone(), sets.clone()));
             let pins = Arc::new(MovedSessionPins::new(context.clone(), streams.clone(), sets.clone()));
             let readers =
@@ -170,6 +182,7 @@ impl Cluster {
                 age.clone(),
                 streams.clone(),
                 sets.clone(),
+                catch_all.clone(),
                 shared.clone(),
                 readers.clone(),
                 heirs.clone(),
@@ -182,6 +195,7 @@ impl Cluster {
                 age,
                 streams,
                 sets,
+                catch_all,
                 shared,
                 requests,
                 readers,

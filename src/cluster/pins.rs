@@ -40,6 +40,10 @@ struct MovedSessionPinsState {
     /// The restored filters of sessions that have moved off this node, while it keeps its own publishes for them.
     own_routes: Vec<TopicFilter>,
     asked: Option<Instant>,
+    /// Whether a pin's session has no claim, and it is not confirmed that this node has the claims of all members.
+    wants_claims: bool,
+    /// The roster's epoch in which that was last confirmed.
+    claims_confirmed: Option<u64>,
     /// How many pins other nodes were last asked about, since when that count is unchanged, and when they were asked.
     repeated: Option<(usize, Instant, Instant)>,
 }
@@ -87,9 +91,14 @@ impl MovedSessionPins {
         let mut pins = self.streams.lock_retention_pins().next_pins_to_check(PIN_QUERY_INTERVAL_AND_BATCH.1);
         // Skip sessions that are still moving: the next owner may not have the snapshot yet.
         pins.retain(|pin| !departs(&pin.client));
-        let (presence, me) = (self.sets.origin_presence(now), self.context.me());
-        self.sets.request_heir_search(&presence, pins.iter().map(|pin| pin.origin));
-        let is_current = self.sets.is_current(&presence);
+        let (presence, me) = (self.sets.origins.presence(now), self.context.me());
+        self.sets.origins.request_heir_search(&presence, pins.iter().map(|pin| pin.origin));
+        let roster = self.context.roster();
+        let has_all = presence.is_complete
+            && roster.starts().all(|(it, _)| roster.is_live(it))
+            && self.sets.node().converged();
+        let is_current = has_all && self.table.lock().claims_confirmed == Some(roster.epoch());
+        let mut has_ownerless = false;
         let (mut not_needed, mut questions) =
             (Vec::new(), BTreeMap::<IncarnationId, Vec<StreamRetentionPinId>>::new());
         for pin in pins {
@@ -99,9 +108,13 @@ impl MovedSessionPins {
                 }
                 // The session has ended, unless a node has it that cannot be reached.
                 None if is_current => not_needed.push(pin),
-                None => {}
+                None => has_ownerless = true,
                 Some(claim) => questions.entry(claim.owner).or_default().push(pin),
             }
+        }
+        self.table.lock().wants_claims = has_ownerless && has_all;
+        if has_ownerless && has_all {
+            self.context.custody_news.notify();
         }
         self.release_pins(&not_needed);
         self.answer_needs(me.name.as_str(), questions.remove(&me).unwrap_or_default(), is_known);
@@ -114,6 +127,17 @@ impl MovedSessionPins {
                 self.context.send(&owner, &HandoverMessage::AskNeeded { pins: pins.to_vec() });
             }
         }
+    }
+
+    /// Returns whether a pin can be released once all members have confirmed that this node has their claims.
+    pub(super) fn wants_claims_confirmed(&self) -> bool {
+        self.table.lock().wants_claims
+    }
+
+    /// Notes that this node has the claims of all members, by their answers in this epoch of the roster.
+    pub(super) fn note_claims_confirmed(&self, epoch: u64) {
+        let mut table = self.table.lock();
+        (table.wants_claims, table.claims_confirmed) = (false, Some(epoch));
     }
 
     /// Returns whether it is time to ask other nodes about these `pins` again. While their count stays unchanged, the
@@ -142,7 +166,7 @@ impl MovedSessionPins {
         portion: SessionPortion,
         owner: &IncarnationId,
     ) -> Option<(Vec<u8>, Vec<StreamRetentionPinId>)> {
-        let (present, me, behind) = (self.sets.possible_origins(), self.streams.number(), session.behind());
+        let (present, me, behind) = (self.sets.origins.possible(), self.streams.number(), session.behind());
         let open = fence.missing.iter().chain(&behind);
         let open: BTreeMap<&IncarnationId, u64> =
             open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
@@ -173,8 +197,12 @@ impl MovedSessionPins {
     /// Keeps a moved session's filters as routes to this node while the session has pins (marked stream positions). An
     /// origin that does not know the new owner yet then goes on keeping messages for the session.
     pub(super) fn keep_routes(&self, client: &str, pins: &[StreamRetentionPinId], filters: Vec<TopicFilter>) {
-        let present = if pins.is_empty() { return } else { self.sets.possible_origins() };
-        if pins.iter().filter_map(|pin| present.get(&pin.origin)).any(|origin| self.sets.is_member(origin)) {
+        let present = if pins.is_empty() { return } else { self.sets.origins.possible() };
+        if pins
+            .iter()
+            .filter_map(|pin| present.get(&pin.origin))
+            .any(|origin| self.context.roster().has_start(origin))
+        {
             self.sets.add_subscriber_routes(
                 &unshared_subscription_filters(&filters),
                 &[],

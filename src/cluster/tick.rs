@@ -164,7 +164,7 @@ impl TickDriver {
         match part {
             PeriodicJob::Sites => self.cluster.poll_sites_timeout(now),
             PeriodicJob::Life => replicas.needs_lifecycle_review().then(|| next_busy_tick(now)),
-            PeriodicJob::Members => sets.poll_members_timeout(now),
+            PeriodicJob::Members => self.cluster.poll_members_timeout(now),
             PeriodicJob::Streams if sets.has_retained_waiters() => Some(next_busy_tick(now)),
             PeriodicJob::Streams => streams.poll_timeout(now),
             PeriodicJob::Replicas => replicas.poll_timeout(now),
@@ -182,17 +182,12 @@ impl TickDriver {
         match part {
             PeriodicJob::Sites => self.cluster.review_sites(now),
             PeriodicJob::Life => replicas.review_lifecycle(now),
-            PeriodicJob::Members => {
-                sets.review_awaited_members(now);
-                sets.review_unknown_members(now);
-                sets.remove_left_peers(now);
-                sets.review_newcomers(now);
-            }
+            PeriodicJob::Members => self.cluster.review_members(now),
             PeriodicJob::Streams => self.cluster.tick_forward_streams(now),
             PeriodicJob::Replicas => replicas.handle_tick(now),
             PeriodicJob::Heirs => {
                 heirs.handle_tick(now);
-                sets.review_heirs();
+                sets.origins.review_heirs();
                 readers.register_current_origins();
             }
             PeriodicJob::Handovers => handovers.handle_tick(now),
@@ -239,7 +234,7 @@ impl Cluster {
         self.shared.share_again(now);
         self.streams.update_forward_filters(
             |of, routes| self.sets.has_routes_of(of, routes),
-            |name| self.sets.is_unknown(name),
+            |name| self.context.roster().has_unknown_routes(name),
             now,
         );
     }

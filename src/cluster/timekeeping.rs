@@ -71,7 +71,7 @@ impl Cluster {
 
     /// Sets the cluster's time on this node from the known clock readings of the members.
     pub fn set_time_from_readings(&self) {
-        let others = self.sets.other_members().union(&self.transport.persistent_members()).count();
+        let others = self.context.roster().all(clock::now()).len();
         self.context.clock.decide(1 + others.max((!self.transport.is_cluster_of_one()).into()));
     }
 

@@ -27,6 +27,7 @@
 //! | [`Keeper`] | a node | what becomes of the replicas that it has of other nodes |
 //! | [`ClusterFoundingTime`] | a node | whether it has served clients outside its cluster |
 //! | [`ReplicaEvidence`] | a node that is lost | whether its replica had all of its state |
+//! | [`WillWatch`], [`WillNews`] | a node | which of its wills another node has published |
 //! | [`ProgressDeadline`] | a node that starts or stops | how long it waits for routes and replicas |
 //! | [`saver`] | a node | how far the batches of changes are written, on the keeper and on disk, and what is sent or written next |
 //! | [`open_turns`] | a node | how long a delivery may wait for its subscriber's acknowledgement before it is saved |
@@ -56,6 +57,7 @@ mod successors;
 mod tests;
 pub mod unsettled;
 mod waking;
+mod wills;
 
 pub use answers::{
     ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, KeeperNames, MessagesNeededAnswer, NeededBlocks,
@@ -86,6 +88,7 @@ pub use returning::RecoveryStage;
 pub use rounds::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
 pub use successors::UnneededRoundsByOrigin;
 pub use waking::{ProcessSuspension, SuspensionDetector, WaitAfterSuspension};
+pub use wills::{HeldWill, WillNews, WillWatch};
 
 /// How many successive rounds of questions to all nodes must find nothing before that counts as proof. One is not
 /// enough: a session or backlog that moves during a round may appear in no answer.

@@ -15,7 +15,7 @@ use crate::config::{Config, Fsync};
 use crate::machine::clock;
 use crate::machine::spawn;
 use crate::store::LastIncarnationState;
-use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity};
+use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity, StoredMembers};
 
 /// Time between two checks for changes. New members are written at once: after a crash, a node that knows none
 /// serves its clients as if it were alone.
@@ -67,13 +67,10 @@ impl StartIdentity {
     fn next_stored_identity(node: NodeName, former: Option<StoredIdentity>) -> StoredIdentity {
         let founded_ms = former.as_ref().and_then(|former| former.founded_ms);
         let is_last = former.as_ref().is_some_and(|former| former.is_last);
-        let (departed, last_starts) =
-            former.as_ref().map(|it| (it.departed.clone(), it.last_starts.clone())).unwrap_or_default();
-        let hints = former.as_ref().map(|it| it.hints.clone()).unwrap_or_default();
         let mut last_run = former.as_ref().map(|it| it.last_run.clone()).unwrap_or_default();
-        let (last, peers) = former.map_or((0, Vec::new()), |former| (former.incarnation.0, former.peers));
+        let (last, members) = former.map(|former| (former.incarnation.0, former.members)).unwrap_or_default();
         if last_run.time_ms == 0 {
-            last_run.time_ms = peers.iter().map(|it| it.last_seen_ms).fold(last, u64::max);
+            last_run.time_ms = members.peers.iter().map(|it| it.last_seen_ms).fold(last, u64::max);
         }
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = clock::cluster_ms();
@@ -86,18 +83,7 @@ impl StartIdentity {
                 "the clock is behind this node's last start: check the clock (NTP)"
             );
         }
-        StoredIdentity {
-            node,
-            incarnation,
-            peers,
-            founded_ms,
-            is_last,
-            departed,
-            last_starts,
-            hints,
-            has_left: false,
-            last_run,
-        }
+        StoredIdentity { node, incarnation, members, founded_ms, is_last, has_left: false, last_run }
     }
 }
 
@@ -196,23 +182,21 @@ impl IdentityWriterState {
     async fn write_until_stopped(mut self, mut stopping: oneshot::Receiver<FinalIdentityWrite>) {
         loop {
             tokio::select! {
-                () = wakeups::sleep_to_aligned_tick(IDENTITY_CHANGE_CHECK_EVERY) => {}
-                () = self.cluster.transport.wait_identity_file_outdated() => {}
-                asked = &mut stopping => {
-                    if let Ok(last) = asked {
-                        let mut present = self.current_identity();
-                        present.last_run.is_running = false;
-                        if last == FinalIdentityWrite::Incarnation {
-                            present.has_left = self.is_founder && !present.peers.is_empty();
-                            present.hints.clear();
-                            (present.peers, present.founded_ms, present.is_last) = (Vec::new(), None, false);
-                            (present.departed, present.last_starts) = (Vec::new(), Vec::new());
+                            () = wakeups::sleep_to_aligned_tick(IDENTITY_CHANGE_CHECK_EVERY) => {}
+                            () = self.cluster.transport.wait_identity_file_outdated() => {}
+                            asked = &mut stopping => {
+                                if let Ok(last) = asked {
+                                    let mut present = self.current_identity();
+                                    present.last_run.is_running = false;
+                                    if last == FinalIdentityWrite::Incarnation {
+                                        present.has_left = self.is_founder && !present.members.peers.is_empty();
+            (present.members, present.founded_ms, present.is_last) = (StoredMembers::default(), None, false);
+                                    }
+                                    self.write(present).await;
+                                }
+                                return;
+                            }
                         }
-                        self.write(present).await;
-                    }
-                    return;
-                }
-            }
             let present = self.current_identity();
             if present.incarnation != self.written.incarnation
                 || has_identity_changed(&self.written, &present)
@@ -228,12 +212,13 @@ impl IdentityWriterState {
         StoredIdentity {
             node: me.name,
             incarnation: me.incarnation,
-            peers: self.cluster.transport.known_peers(),
+            members: StoredMembers {
+                peers: self.cluster.transport.known_peers(),
+                departed: self.cluster.sets.departed(),
+                ..self.cluster.context.roster().to_stored()
+            },
             founded_ms: self.cluster.age.founded(),
             is_last: self.cluster.transport.is_last(),
-            departed: self.cluster.sets.departed(),
-            last_starts: self.cluster.sets.last_incarnations(),
-            hints: self.cluster.transport.member_hints(),
             last_run: LastIncarnationState {
                 time_ms: clock::cluster_ms(),
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
@@ -270,16 +255,15 @@ impl IdentityWriterState {
 /// Returns whether a member came, restarted, left or moved, the cluster is another one, or a clock has moved. The time at which a member was
 /// last seen does not matter.
 fn has_identity_changed(written: &StoredIdentity, present: &StoredIdentity) -> bool {
-    let places = |identity: &StoredIdentity| -> Vec<(NodeName, String)> {
-        identity.peers.iter().map(|peer| (peer.name.clone(), peer.address.clone())).collect()
+    let members = |identity: &StoredIdentity| {
+        let mut members = identity.members.clone();
+        members.peers.iter_mut().for_each(|peer| (peer.last_seen_ms, peer.site) = (0, None));
+        members
     };
     let without_times =
         |it: &StoredIdentity| LastIncarnationState { time_ms: 0, wall_offset_ms: 0, ..it.last_run.clone() };
-    places(written) != places(present)
+    members(written) != members(present)
         || written.founded_ms != present.founded_ms
-        || written.departed != present.departed
-        || written.last_starts != present.last_starts
-        || written.hints != present.hints
         || without_times(written) != without_times(present)
         || written.last_run.time_ms.abs_diff(present.last_run.time_ms) > IDENTITY_FILE_REFRESH_MS
         || written.last_run.wall_offset_ms.abs_diff(present.last_run.wall_offset_ms) > 1000

@@ -46,7 +46,7 @@ pub(super) async fn run(broker: Arc<Broker>, cluster: Arc<Cluster>) {
 fn is_ready_to_rebalance(broker: &Broker, cluster: &Cluster) -> bool {
     may_offer_sessions(broker, cluster)
         && cluster.replicas.is_whole()
-        && !cluster.sets.has_just_restarted_member()
+        && !cluster.context.roster().is_any_recovering()
         && cluster.readers.is_empty()
 }
 

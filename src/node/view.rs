@@ -14,7 +14,7 @@ use super::backup_transfer::{self, OfferedBackupPages};
 use super::clients::{self, ClientPages};
 use super::departure::NodeShutdownState;
 use super::inspection::{ConsoleInspector, InspectedNodeParts};
-use super::members::{link_kind_and_relay, sites, state_of};
+use super::members::{link_kind_and_relay, outside_state, sites, state_of};
 use super::metrics::gateway;
 use super::sinks;
 use super::tls_files::TlsFilesInUse;
@@ -138,7 +138,11 @@ impl NodeView for NodeApiBackend {
         for (view, incarnation_id) in members.iter_mut().zip(incarnation_ids) {
             view.copy = self.cluster.replicas.replica_holder_of(incarnation_id);
         }
-        members.extend(self.cluster.sets.missing_members().iter().map(member_view_without_state));
+        let roster = self.cluster.context.roster();
+        members.extend(roster.outside_sets().map(|name| MemberView {
+            state: outside_state(&roster, name),
+            ..member_view_without_state(name)
+        }));
         members.small_code_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
         ClusterView {
             node: me.name.to_string(),
@@ -423,7 +427,7 @@ impl NodeView for NodeApiBackend {
 
     fn forget(&self, node: &str) -> Result<Later<()>, ForgetRefused> {
         let name = NodeName::parse(node).map_err(|_| ForgetRefused::Unknown)?;
-        if self.cluster.sets.is_member_responsive(&name).ok_or(ForgetRefused::Unknown)? {
+        if self.cluster.context.is_member_responsive(&name).ok_or(ForgetRefused::Unknown)? {
             return Err(ForgetRefused::Answers);
         }
         tracing::info!(member = %name, "the operator has the member forgotten");

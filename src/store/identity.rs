@@ -21,8 +21,9 @@ pub struct StoredIdentity {
     pub node: NodeName,
     /// The highest incarnation that it has had.
     pub incarnation: Incarnation,
-    /// Other members that it has met, at most 4,000.
-    pub peers: Vec<KnownPeer>,
+    /// The other members.
+    #[serde(flatten)]
+    pub members: StoredMembers,
     /// When its cluster was founded, in milliseconds since 1970. It is 0 if a release has not stored that, and `None`
     /// for a node that has never been in one.
     #[serde(default = "default_founded_ms")]
@@ -30,6 +31,19 @@ pub struct StoredIdentity {
     /// Whether all other members that it has met have left, or were forgotten.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_last: bool,
+    /// Whether the node has left a cluster that has other members, while it ran with `new_cluster`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_left: bool,
+    /// The state of its last start.
+    #[serde(default, skip_serializing_if = "LastIncarnationState::is_unknown")]
+    pub last_run: LastIncarnationState,
+}
+
+/// What a node knows of the other members at its start.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredMembers {
+    /// Other members that it has met, at most 4,000.
+    pub peers: Vec<KnownPeer>,
     /// The starts with which members have left or were forgotten, the latest departure first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub departed: Vec<IncarnationId>,
@@ -39,12 +53,22 @@ pub struct StoredIdentity {
     /// Further facts about the members in `peers`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub hints: BTreeMap<NodeName, MemberDiscoveryHints>,
-    /// Whether the node has left a cluster that has other members, while it ran with `new_cluster`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_left: bool,
-    /// The state of its last start.
-    #[serde(default, skip_serializing_if = "LastIncarnationState::is_unknown")]
-    pub last_run: LastIncarnationState,
+    /// The members in `peers` whose last known start has stopped cleanly.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub stops: BTreeMap<NodeName, CleanStop>,
+}
+
+/// What a member has left behind when it stopped.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CleanStop {
+    /// The start that has stopped.
+    pub start: Incarnation,
+    /// Whether no message waited on it.
+    pub is_empty: bool,
+    /// Whether it owns a persistent session with a subscription.
+    pub has_sessions: bool,
+    /// The filters of its persistent routes. `None` if they are too many, or a shared subscription is among them.
+    pub filters: Option<Vec<String>>,
 }
 
 /// The state of a node's last start, for the next one.
@@ -134,10 +158,10 @@ impl StoredIdentity {
         }
         let mut identity: StoredIdentity =
             serde_json::from_str(body).map_err(|_| IdentityDecodeError::Damaged)?;
-        identity.peers.truncate(STORED_PEERS_MAX);
+        identity.members.peers.truncate(STORED_PEERS_MAX);
         identity
             .founded_ms
-            .take_if(|founded| Some(*founded) == default_founded_ms() && identity.peers.is_empty());
+            .take_if(|founded| Some(*founded) == default_founded_ms() && identity.members.peers.is_empty());
         Ok(identity)
     }
 }

@@ -41,7 +41,9 @@ pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::FsyncMode;
 pub use fsync::Fsync;
 pub(crate) use identity::IDENTITY_FORMAT_VERSION as IDENTITY_FORMAT;
-pub use identity::{KnownPeer, LastIncarnationState, MemberDiscoveryHints, StoredIdentity};
+pub use identity::{
+    CleanStop, KnownPeer, LastIncarnationState, MemberDiscoveryHints, StoredIdentity, StoredMembers,
+};
 pub use key::StoreKey;
 pub use membership::{COOKIE_FILE, JOIN_NONCE_FILE, StoredMembership};
 pub use packed_map::{PackedMap, PackedMapEntry};

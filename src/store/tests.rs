@@ -46,12 +46,9 @@ fn identity(incarnation: u64) -> StoredIdentity {
     StoredIdentity {
         node: name("n@h"),
         incarnation: Incarnation(incarnation),
-        peers: (1..4).map(peer).collect(),
+        members: StoredMembers { peers: (1..4).map(peer).collect(), ..StoredMembers::default() },
         founded_ms: Some(0),
         is_last: false,
-        departed: Vec::new(),
-        last_starts: Vec::new(),
-        hints: Default::default(),
         has_left: false,
         last_run: Default::default(),
     }
@@ -74,7 +71,7 @@ fn an_identity_of_the_first_release_is_read() {
 }
 "#;
     let mut expected = identity(7);
-    expected.peers.truncate(1);
+    expected.members.peers.truncate(1);
     assert_eq!(StoredIdentity::decode(stored.as_bytes()), Ok(expected));
 }
 

@@ -15,7 +15,7 @@
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
-//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`convergence`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
+//! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`convergence`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`members`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`disturbances`] | changes a slow network under load, and checks that the traffic returns to its idle level |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`readings`] | are a steady load for such tests |
@@ -52,6 +52,7 @@ mod last_values;
 mod laws;
 mod layout;
 mod links;
+mod members;
 mod mesh;
 mod mqtt;
 mod networks;

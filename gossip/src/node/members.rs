@@ -308,6 +308,7 @@ impl Node {
         }
         let member = MemberRecord::new(self.slots.take(), self.sets.len(), self.digest_round, now);
         self.members.insert(incarnation_id.clone(), member);
+        self.has_member_change = true;
         true
     }
 
@@ -382,6 +383,11 @@ impl Node {
     /// Returns the last incarnation of each name that has left for good, the latest departure first.
     pub fn left(&self) -> impl Iterator<Item = IncarnationId> {
         self.departed.left()
+    }
+
+    /// Returns whether [`Node::replicas`], their states or [`Node::left`] may have changed since the last call.
+    pub fn poll_member_change(&mut self) -> bool {
+        std::mem::take(&mut self.has_member_change)
     }
 
     /// Restores the result of [`Node::left`] from an earlier start. Call this before any other input.
@@ -478,7 +484,7 @@ impl Node {
         if from == to {
             return;
         }
-        (self.mesh_stale, self.stirred) = (true, now);
+        (self.mesh_stale, self.has_member_change, self.stirred) = (true, true, now);
         if member.is_live() {
             member.returned |= from == Some(MemberState::Dead);
             member.down_since = None;
@@ -701,6 +707,7 @@ impl Node {
         now: Instant,
     ) {
         self.resume_periodic_reviews(now);
+        self.has_member_change = true;
         self.withdrawals.iter_mut().for_each(|it| _ = it.remove(incarnation_id));
         let Some(member) = self.members.remove(incarnation_id) else { return };
         self.mesh_stale = true;

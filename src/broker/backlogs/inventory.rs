@@ -57,13 +57,11 @@ impl BacklogBudgetEnforcer {
         }
     }
 
-    /// Tells the other nodes that this node stops with no waiting message, if that is so and it has no replica to show
-    /// it.
+    /// Tells the other nodes that this node stops with no waiting message, if that is so.
     pub fn report_stop_if_no_backlog(&self) {
         let (Some(cluster), blocks) = (self.context.cluster(), &self.context.blocks) else { return };
         let now = crate::machine::clock::now();
-        if cluster.replicas.replica_holder_of(&cluster.context.me()).is_none()
-            && !blocks.has_any()
+        if !blocks.has_any()
             && blocks.loose_bytes() == 0
             && self.context.with_groups(|it| it.count() + it.leased_or_paused_count()) == 0
             && cluster.context.peers().iter().all(|peer| cluster.streams.backlog(peer, now).messages == 0)

@@ -162,7 +162,7 @@ impl BrokerContext {
             Some(_) => cluster.streams.are_held(),
             // Origins drop the messages that they kept for the replicated node once that node's incarnation has ended.
             None => fresh.since.is_some_and(|since| {
-                now < since + RESTORED_ROUTES_VALID_FOR && !cluster.sets.has_member_ended_since(since)
+                now < since + RESTORED_ROUTES_VALID_FOR && cluster.context.roster().last_end() < Some(since)
             }),
         }
     }

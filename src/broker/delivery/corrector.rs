@@ -145,7 +145,7 @@ impl MissedRetainedResender {
         let may_come = !is_fenced
             && lapse.is_unsent
             && qos > Some(QoS::AtMostOnce)
-            && writer.is_some_and(|it| cluster.sets.is_member(it));
+            && writer.is_some_and(|it| cluster.context.roster().has_start(it));
         if may_come
             || lapse.is_delivered_newer_than_stored() && now < lapse.changed + RETAINED_REPLICATION_LAG_MAX
             || !retained.clear_missed_update(&id, lapse.change)

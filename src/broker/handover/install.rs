@@ -193,7 +193,12 @@ impl SessionInstaller {
 
     /// Returns the latest incarnation of each other member: the origins that an arriving session may not know yet.
     pub(super) fn member_origins(&self) -> Vec<u64> {
-        self.context.cluster().map(|cluster| cluster.sets.member_origins()).unwrap_or_default()
+        self.context
+            .cluster()
+            .map(|cluster| {
+                cluster.context.roster().latest_starts().map(crate::cluster::origin_id_of).collect()
+            })
+            .unwrap_or_default()
     }
 
     /// Merges a session from a lost node's replica into the client's session here. `part` has the positions from which

@@ -81,7 +81,7 @@ impl SessionInstaller {
             former: of.name.as_str().to_owned(),
             claim: image.head.claim,
             filters: SessionRecordSnapshot::read(&image.head.record)?.into_record()?.unshared_filters(),
-            after: cluster.sets.stream_positions_by_origin(&positions, &of),
+            after: cluster.sets.origins.stream_positions_by_origin(&positions, &of),
         };
         if cluster.context.is_far(&of.name) {
             let Some(lost) =

@@ -42,7 +42,7 @@ impl SessionInstaller {
     pub(super) fn add_unknown_origins(&self, image: &mut SessionSnapshot) {
         if let Some((cluster, positions)) = self.context.cluster().zip(image.body.progress.positions.as_mut())
         {
-            positions.meet(|named| cluster.sets.origins_unknown_to_former_owner(named));
+            positions.meet(|named| cluster.sets.origins.origins_unknown_to_former_owner(named));
         }
     }
 

@@ -10,13 +10,15 @@ use super::ClusterHost;
 use crate::broker::Broker;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::HeldReplicas;
+use crate::broker::record::PendingWill;
 use crate::broker::retained::value;
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::{ReplicaHost, ReplicatedSession};
 use crate::cluster::wire::custody::PublishedWill;
 use crate::custody::{
-    ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
+    HeldWill, ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
+    WillNews,
 };
 use crate::machine::clock;
 use crate::topic::Topic;
@@ -146,42 +148,38 @@ impl ReplicaHost for ClusterHost {
         self.with_broker(|broker| broker.storage.gate.request_save_now());
     }
 
-    fn end_will(&self, client: &str, claim: Stamp) {
-        self.with_broker(|broker| broker.storage.end_will(client, claim));
-    }
-
-    fn drop_wills_up_to(&self, claim: Stamp, delay: Duration, of_persistent: bool) {
+    fn give_up_wills(&self, news: WillNews<'_>) {
         let Some(broker) = self.0.upgrade() else { return };
-        for client in broker.sessions.awake() {
+        let is_retained = |will: &PendingWill, connected: Stamp| {
+            let topic = Topic::new(will.message.topic()).ok().filter(|_| will.message.retain);
+            let found = topic.and_then(|topic| broker.retained.find(topic, clock::now())).map(|it| it.entry);
+            found.is_some_and(|it| {
+                it.stamp() >= connected && value::payload(Some(&it)) == will.message.payload()
+            })
+        };
+        broker
+            .storage
+            .drop_orphaned_wills(|held, will| news.covers(held, || is_retained(will, held.connected)));
+        let clients = match news {
+            WillNews::Named(client, _) => Vec::from_iter(broker.sessions.find(client)),
+            WillNews::DiskOutdated => Vec::new(),
+            WillNews::Recorded { .. } | WillNews::Reunited => broker.sessions.awake().collect(),
+        };
+        for client in clients {
             let mut state = client.lock();
-            let is_published = state.record.will.as_ref().is_some_and(|will| will.delay <= delay);
-            if is_published && client.claim() <= claim && (of_persistent || state.record.expiry.is_zero()) {
-                broker.sessions.end_will(&client, &mut state);
-            }
-        }
-    }
-
-    fn drop_wills_already_retained(&self, now: std::time::Instant) {
-        let Some(broker) = self.0.upgrade() else { return };
-        for client in broker.sessions.awake() {
-            let mut state = client.lock();
-            let Some(will) = state.record.will.as_ref().map(|it| &it.message).filter(|it| it.retain) else {
-                continue;
+            let Some(will) = state.record.will.as_ref() else { continue };
+            let held = HeldWill {
+                client: client.id(),
+                connected: state.connected(&client),
+                claim: client.claim(),
+                delay: will.delay,
+                is_persistent: !state.record.expiry.is_zero(),
+                is_orphan: false,
             };
-            let found = Topic::new(will.topic())
-                .ok()
-                .and_then(|topic| broker.retained.find(topic, now))
-                .map(|it| it.entry);
-            if found.is_some_and(|it| {
-                it.stamp() >= state.connected(&client) && value::payload(Some(&it)) == will.payload()
-            }) {
+            if news.covers(held, || is_retained(will, held.connected)) {
                 broker.sessions.end_will(&client, &mut state);
             }
         }
-    }
-
-    fn drop_restored_wills(&self) {
-        self.with_broker(|broker| broker.storage.drop_restored_wills());
     }
 
     fn drop_delayed_messages(&self, through: u64, only_restored: bool) {

@@ -37,7 +37,7 @@ impl BrokerStorage {
             groups.insert(postcard::from_bytes::<SubscriptionFilter>(key).ok()?);
             Some(())
         })?;
-        self.context.cluster().inspect(|cluster| cluster.sets.restore_groups(&groups));
+        self.context.cluster().inspect(|cluster| cluster.catch_all.restore_groups(&groups));
         self.unsaved.groups.changed.lock().extend(groups.iter().cloned());
         *self.unsaved.groups.saved.lock() = groups;
         Ok(())

@@ -14,7 +14,7 @@ use super::BrokerStorage;
 use super::entries::{decode_number_key, for_each_decoded_entry, write};
 use crate::broker::client::{Client, ClientState};
 use crate::broker::record::{PendingWill, WillSnapshot};
-use crate::custody::NodePhase;
+use crate::custody::{HeldWill, NodePhase};
 use crate::machine::clock;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
@@ -80,25 +80,17 @@ impl BrokerStorage {
     }
 
     /// Drops each will that was restored without a session and for which `goes` returns `true`.
-    fn drop_orphaned_wills(&self, mut goes: impl FnMut(&OrphanedWill) -> bool) {
-        for will in self.orphaned_wills.wills.lock().extract_if(.., |will| goes(will)) {
-            self.unsaved.sessions.note_will_obsolete(will.on_disk);
-        }
-    }
-
-    /// Drops the wills without a session that were found on disk, because another node publishes them.
-    pub(crate) fn drop_restored_wills(&self) {
-        self.drop_orphaned_wills(|_| true);
-    }
-
-    /// Drops the will of a client's connection with this claim, because another node has published it.
-    pub(crate) fn end_will(&self, id: &str, claim: Stamp) {
-        let Some(client) = self.sessions.find(id) else {
-            return self.drop_orphaned_wills(|will| will.claim == claim && *will.client == *id);
+    pub(in crate::broker) fn drop_orphaned_wills(&self, goes: impl Fn(HeldWill<'_>, &PendingWill) -> bool) {
+        let goes = |it: &mut OrphanedWill| {
+            let OrphanedWill { client, claim, will, .. } = &*it;
+            let (claim, delay) = (*claim, will.delay);
+            goes(
+                HeldWill { client, connected: claim, claim, delay, is_persistent: false, is_orphan: true },
+                will,
+            )
         };
-        let mut state = client.lock();
-        if state.connected(&client) <= claim {
-            self.sessions.end_will(&client, &mut state);
+        for will in self.orphaned_wills.wills.lock().extract_if(.., goes) {
+            self.unsaved.sessions.note_will_obsolete(will.on_disk);
         }
     }
 

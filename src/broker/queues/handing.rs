@@ -182,7 +182,7 @@ impl JobQueues {
         let is_me = |node: &IncarnationId| node.name == *cluster.context.name_of_node();
         for ServedQueue { group, inbox, .. } in &mut table.queues {
             inbox.handle_tick(
-                |it| !is_me(it) && cluster.sets.is_gone(it),
+                |it| !is_me(it) && !cluster.context.is_running(it),
                 |it| is_me(it) || cluster.shared.knows(it),
             );
             if let Some(load) = inbox

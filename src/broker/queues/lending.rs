@@ -276,7 +276,7 @@ impl JobQueues {
     ) {
         let outcome = SharedDeliveryOutcome::Failed { failure: JobFailure::Interrupted, worker: 0 };
         for (node, leases) in
-            queue.ledger.handle_tick(&cluster.context.me(), |node| cluster.sets.is_gone(node), now)
+            queue.ledger.handle_tick(&cluster.context.me(), |node| !cluster.context.is_running(node), now)
         {
             cluster.shared.revoke_leases(&node, &leases);
             let reports: Vec<_> = leases.into_iter().map(|lease| (lease, outcome)).collect();

@@ -216,9 +216,9 @@ impl Cluster {
             let starts = node.replicas().chain(far.keys()).chain([&me]).collect_set();
             let newest: BTreeMap<NodeName, IncarnationId> =
                 starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect_map();
-            replication.set_unreachable_site_members(
-                far.iter().filter(|(_, it)| it.seen.is_none()).map(|(it, _)| it.clone()).collect(),
-            );
+            let silent =
+                far.iter().filter(|(_, it)| it.seen.is_none()).map(|(it, _)| it.name.clone()).collect();
+            context.update_roster(|it| it.handle_silent_sites(&silent));
             (unmet, newest)
         });
         for (name, member) in

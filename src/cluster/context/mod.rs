@@ -4,6 +4,7 @@
 //! and how long to wait for the answer.
 
 mod lost_nodes;
+mod members;
 mod reach;
 mod routing;
 mod sending;
@@ -21,7 +22,7 @@ use crate::backlog::BlockStore;
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
-use crate::cluster::membership::{Link, MemberTable, Peer, Peers};
+use crate::cluster::membership::{Link, MemberTable, Peer, Peers, Roster, RosterTimes};
 use crate::cluster::network::link::LossProbeBudget;
 use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{ClusterCounters, ClusterEventLog, LongWork};
@@ -50,6 +51,8 @@ const FORGOTTEN_NODE_REJOIN_PERIOD: Duration = Duration::from_secs(120);
 pub struct ClusterContext {
     pub(super) config: ClusterConfig,
     pub(super) host: Arc<dyn Host>,
+    /// The roster. Readers get a snapshot, so no other lock is taken under this one.
+    roster: Mutex<Arc<Roster>>,
     pub(super) members: MemberTable,
     pub(super) peers: Peers,
     /// The limit on unanswered bytes to the slow peers of this site.
@@ -97,7 +100,18 @@ pub struct ClusterContext {
 
 impl ClusterContext {
     pub(super) fn new(config: ClusterConfig, host: Arc<dyn Host>) -> ClusterContext {
+        let times = RosterTimes {
+            forget_after: config.gossip.forget_after,
+            wait_for: config.forward.age,
+            search_for: config.gossip.tombstone_ttl,
+        };
         ClusterContext {
+            roster: Mutex::new(Arc::new(Roster::new(
+                config.incarnation_id.name.clone(),
+                &config.remembered,
+                times,
+                clock::now(),
+            ))),
             me: Mutex::new(config.incarnation_id.clone()),
             phase: AtomicU8::new(NodePhase::Starting as u8),
             trusted_ms: AtomicU64::new(u64::MAX),
@@ -123,6 +137,21 @@ impl ClusterContext {
             host,
             config,
         }
+    }
+
+    /// Returns the roster as it is now. [`ClusterContext::changes`] signals when a member's state changes.
+    pub fn roster(&self) -> Arc<Roster> {
+        self.roster.lock().clone()
+    }
+
+    /// Changes the roster.
+    pub(super) fn update_roster<R>(&self, change: impl FnOnce(&mut Roster) -> R) -> R {
+        change(Arc::make_mut(&mut self.roster.lock()))
+    }
+
+    /// Returns when this node has started.
+    pub(super) fn started(&self) -> Instant {
+        self.created
     }
 
     /// Returns the nodes that have matching subscribers.

@@ -140,10 +140,27 @@ impl ForwardStreams {
         dropped
     }
 
+    /// Ends the stream to a node that has left or is forgotten. Reports a possible loss if the node was forgotten with
+    /// sessions that no other node has. Otherwise its sessions may have moved, and can still fetch the messages.
+    pub(crate) fn end_stream_to(&self, peer: &Arc<Peer>, now: Instant) {
+        let (has_left, is_lost) =
+            self.context.update_roster(|it| (it.has_left(peer.name()), it.handle_stream_end(peer.name())));
+        let dropped = self.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);
+        if is_lost {
+            let exit =
+                crate::backlog::BacklogRemovalReason::PossibleLoss(crate::backlog::LossReason::Abandoned);
+            self.context.blocks().note_messages_removed(
+                exit,
+                crate::backlog::BacklogReceiver::Node(peer.name().as_str()),
+                || dropped,
+            );
+        }
+    }
+
     /// Drops the forward buffer for a node that has `left` or is forgotten, and returns the publishes that waited in
     /// it. With `keeps`, that node's sessions may live on elsewhere, so this node (`me`) keeps the messages until they
     /// have read them.
-    pub(crate) fn abandon_buffer(
+    fn abandon_buffer(
         &self,
         me: &IncarnationId,
         peer: &Arc<Peer>,

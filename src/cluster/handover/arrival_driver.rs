@@ -218,7 +218,7 @@ impl<'a> SessionFetchDriver<'a> {
     async fn merge_others(&mut self, mut holders: Vec<SessionOfferingNode>) {
         let (handovers, id) = (self.handovers, self.id);
         let deadline = clock::now() + handovers.context.session_move_timeout() / 2;
-        if handovers.sets.has_just_restarted_member() {
+        if handovers.context.roster().is_any_recovering() {
             let _ = timeout_at(deadline.into(), self.await_all_session_offers()).await;
         }
         holders.extend(handovers.arrivals.take_offers_since(id, Stamp::default()));
@@ -366,7 +366,7 @@ impl IncomingSessionTransfer<'_> {
         let is_urgent = handovers.arrivals.is_waited_for(id);
         let missing = match is_urgent {
             true => {
-                handovers.sets.possible_origins().into_keys().chain([handovers.streams.number()]).collect()
+                handovers.sets.origins.possible().into_keys().chain([handovers.streams.number()]).collect()
             }
             false => await_inbound_publishes(handovers).await,
         };

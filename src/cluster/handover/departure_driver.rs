@@ -52,12 +52,12 @@ pub(super) async fn run(
     };
     let news = &handovers.context.custody_news;
     news.wait_while(clock::now() + LINK_WAIT_BEFORE_HANDOVER, || {
-        lacks_link() || handovers.sets.awaits_new_member_gossip(clock::now())
+        lacks_link() || handovers.context.awaits_new_member_gossip(clock::now())
     })
     .await;
     // Updates which nodes hold messages of ended origins, so that the session leaves with a position for every origin.
-    if handovers.sets.has_just_met_member(clock::now()) {
-        handovers.sets.review_heirs();
+    if handovers.context.expects_member_changes() {
+        handovers.sets.origins.review_heirs();
     }
     news.wait_while(clock::now() + RESTART_DISK_REPORT_TIMEOUT, || {
         handovers.replica_may_be_obsolete(&id, &is_judged)

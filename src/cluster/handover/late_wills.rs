@@ -59,7 +59,7 @@ impl Handovers {
         // With other sites, the client may always be connected elsewhere unnoticed, because their claims arrive late.
         if silent.is_empty() && self.context.sites.statuses().is_empty() {
             // A node that is back may not have told yet where the client has connected meanwhile.
-            return Some(if self.sets.has_just_met_member(now) {
+            return Some(if self.context.expects_member_changes() {
                 RetainedWriteOrder::Next(connected)
             } else {
                 RetainedWriteOrder::Now

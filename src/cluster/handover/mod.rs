@@ -92,7 +92,7 @@ pub struct Handovers {
     streams: Arc<ForwardStreams>,
     sets: Arc<ReplicatedSets>,
     fences: Arc<InFlightPublishFences>,
-    pins: Arc<MovedSessionPins>,
+    pub(super) pins: Arc<MovedSessionPins>,
     readers: Arc<CatchUpReaders>,
     arrivals: SessionFetches,
     moves: Arc<SessionMovePermits>,

@@ -204,7 +204,7 @@ pub(super) fn tick(handovers: &Handovers, now: Instant) {
     // Older sessions are still expected while any node recovers from a restart, because it offers them during that
     // recovery.
     let is_returning = handovers.streams.are_held() && handovers.context.has_links()
-        || handovers.sets.has_just_restarted_member();
+        || handovers.context.roster().is_any_recovering();
     let is_calm = handovers.context.reaches_all() && !is_returning;
     // A lost offer is repeated after the timeout of a move, which grows with the round trip.
     let slack = 3 * handovers

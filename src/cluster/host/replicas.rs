@@ -136,19 +136,8 @@ pub trait ReplicaHost {
     /// Asks the saver to save this node's changes soon. Saving also makes the node look for a keeper.
     fn request_save(&self);
 
-    /// Drops the will of a client's connection, because another node has published it. See
-    /// [`late_wills`](crate::cluster::handover).
-    fn end_will(&self, client: &str, claim: Stamp);
-
-    /// Like [`ReplicaHost::end_will`], for all connections up to this claim whose wills have at most this delay. Those with persistent
-    /// sessions count only with `of_persistent`.
-    fn drop_wills_up_to(&self, claim: Stamp, delay: Duration, of_persistent: bool);
-
-    /// Like [`ReplicaHost::end_will`], for each connection whose will has since become the retained message of its topic.
-    fn drop_wills_already_retained(&self, now: std::time::Instant);
-
-    /// Drops the wills without a session that this node has found on its disk, because another node publishes them.
-    fn drop_restored_wills(&self);
+    /// Drops the wills that another node has published, and closes their connections.
+    fn give_up_wills(&self, news: crate::custody::WillNews<'_>);
 
     /// Drops the delayed messages up to this number, because another node has taken them. With `only_restored`, the
     /// numbers are those of an earlier incarnation.

@@ -55,10 +55,20 @@ impl Peers {
             wait_for: config.site.wait_for,
             last_forward: AtomicU64::new(0),
             newcomers: NewMembersAndGroups::new(
-                config.known.iter().map(|it| &it.name).chain([&config.incarnation_id.name]).cloned(),
+                config
+                    .remembered
+                    .peers
+                    .iter()
+                    .map(|it| &it.name)
+                    .chain([&config.incarnation_id.name])
+                    .cloned(),
             ),
         };
-        config.known.iter().for_each(|known| peers.note_site(&known.name, config.site.other(known).as_ref()));
+        config
+            .remembered
+            .peers
+            .iter()
+            .for_each(|known| peers.note_site(&known.name, config.site.other(known).as_ref()));
         peers.note_site(&config.incarnation_id.name, None);
         peers
     }

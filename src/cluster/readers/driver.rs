@@ -169,8 +169,8 @@ impl CatchUpDriver {
         if origins.is_empty() {
             return;
         }
-        let (readers, presence) = (self.readers.clone(), self.readers.sets.origin_presence(now));
-        readers.sets.request_heir_search(&presence, origins.iter().copied());
+        let (readers, presence) = (self.readers.clone(), self.readers.sets.origins.presence(now));
+        readers.sets.origins.request_heir_search(&presence, origins.iter().copied());
         for (number, origin) in self.origins.iter_mut().filter(|(number, _)| origins.contains(number)) {
             let me = (*number == readers.streams.number()).then(|| readers.context.me());
             origin.incarnation_id = me.or_else(|| presence.incarnation_ids.get(number).cloned());

@@ -155,7 +155,7 @@ impl CatchUpReaders {
 
     /// Calls [`CatchUpReaders::meet_origins`] for all incarnations that are currently known. Called periodically.
     pub(super) fn register_current_origins(&self) {
-        let present = self.sets.possible_origins();
+        let present = self.sets.origins.possible();
         let mut table = self.table.lock();
         if table.known.len() > KNOWN_ORIGINS_MAX {
             table.known.retain(|origin| present.contains_key(origin));
@@ -166,7 +166,7 @@ impl CatchUpReaders {
         // Creates a stream for each ended origin, which will never open a link. After a restart, this node knows
         // origins only by their stored stream positions.
         for (_, incarnation_id) in
-            new.iter().filter(|(_, it)| !self.context.has_way_to(it) && self.sets.is_gone(it))
+            new.iter().filter(|(_, it)| !self.context.has_way_to(it) && !self.context.is_running(it))
         {
             self.streams.inbound().stream(incarnation_id);
         }

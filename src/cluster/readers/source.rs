@@ -42,7 +42,7 @@ impl CatchUpReaders {
             // A reply that names an origin unknown here is ignored, and requested again. Otherwise a session could
             // finish catching up without that origin's messages.
             CatchUpMessage::Reply(token, reply, origins) => {
-                let present = self.sets.possible_origins();
+                let present = self.sets.origins.possible();
                 if origins.iter().all(|it| present.contains_key(it) || self.knows(*it)) {
                     self.handle_answer(token, Some(reply));
                 }
@@ -121,7 +121,7 @@ async fn collect_missed_messages(
 /// Waits until this node knows the routes of another one up to this change. Returns `false` if they do not arrive soon.
 async fn await_routes_of_node(readers: &CatchUpReaders, node: &IncarnationId, routes: u64) -> bool {
     node.name == *readers.context.name_of_node()
-        || readers.sets.wait_for_routes_of(node, routes).await && readers.sets.is_member(node)
+        || readers.sets.wait_for_routes_of(node, routes).await && readers.context.roster().has_start(node)
 }
 
 /// Begins to search an origin's streams for the messages that `asker` has missed. The origin is this node, or one whose

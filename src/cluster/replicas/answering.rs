@@ -80,7 +80,9 @@ impl Replicas {
             answer.is_whole &= !self.sets.node().withholds_from(asker);
             self.add_unknown_members(&mut answer, &asker.name, disk);
             if !answer.unknown.is_empty() {
-                let starts = self.sets.last_incarnations_of(answer.unknown.iter().map(|member| &member.name));
+                let starts = Vec::from_iter(
+                    answer.unknown.iter().filter_map(|it| self.context.roster().last_start(&it.name)),
+                );
                 self.context.tell(asker, &CustodyMessage::LastStarts(starts));
             }
         }
@@ -92,7 +94,7 @@ impl Replicas {
             self.handle_disk(replica, asker.incarnation, disk, clock::now());
             is_busy |= replica.is_untaken() && !passes_on || replica.has_news();
         }
-        let mut earlier = self.sets.incarnations_of_node(&asker.name);
+        let mut earlier = self.context.roster().starts_of(&asker.name);
         earlier.retain(|start| start != asker);
 
         earlier.iter().for_each(|start| {
@@ -104,11 +106,11 @@ impl Replicas {
     /// Adds the members whose routes the asker cannot get from this node.
     fn add_unknown_members(&self, answer: &mut RecoveryAnswer, asker: &NodeName, disk: &StateOnDisk) {
         let context = &self.context;
-        answer.unknown = self.sets.members_with_unknown_routes(clock::now());
+        answer.unknown = self.catch_all.members_with_unknown_routes(clock::now());
         if !answer.unknown.is_empty() {
-            answer.groups = self.sets.groups_of_unknown_members();
+            answer.groups = self.catch_all.groups();
             // This node has restarted, too, so any member that it knows nothing of may be the asker's keeper.
-            if !disk.is_restored && context.config.known.iter().any(|it| it.name == *asker) {
+            if !disk.is_restored && context.config.remembered.peers.iter().any(|it| it.name == *asker) {
                 let names = answer.unknown.iter().map(|it| it.name.clone());
                 answer.keepers =
                     Some(names.filter(|it| context.site_of(it) == context.site_of(asker)).collect());
@@ -117,8 +119,19 @@ impl Replicas {
         // WAN links never send a site its own routes, so the asker cannot get those of its site's absent members from
         // here.
         if context.is_far(asker) {
-            let absent = self.sets.unreachable_site_peers_of(asker);
-            answer.groups.extend(absent.iter().flat_map(|it| self.sets.groups_of(&it.name)));
+            let (mut absent, reachable, roster) =
+                (self.transport.known_peers(), context.reachable(), context.roster());
+            absent.retain(|it| {
+                it.name != *asker
+                    && context.site_of(&it.name) == context.site_of(asker)
+                    && reachable.iter().all(|other| other.name != it.name)
+                    && !roster.starts_of(&it.name).is_empty()
+            });
+            answer.groups.extend(
+                absent
+                    .iter()
+                    .flat_map(|it| self.sets.with_replication(clock::now(), |sets| sets.groups_of(&it.name))),
+            );
             answer.unknown.extend(absent);
         }
     }
@@ -145,13 +158,12 @@ impl Replicas {
     }
 
     fn answer_forget(&self, name: &NodeName) -> ForgetMemberAnswer {
-        if self.sets.is_member_responsive(name) == Some(false) {
+        if self.context.is_member_responsive(name) == Some(false) {
             // After this node has restarted, a replica may name a later incarnation than the replicated sets do. If no
             // incarnation is known, a placeholder marks the name as left.
             let replicated = self.replicas_of(name).into_iter().map(|replica| replica.head.of).max();
             let any = || IncarnationId { name: name.clone(), incarnation: Incarnation(1) };
-            let incarnation_id =
-                self.sets.last_incarnations_of([name]).pop().max(replicated).unwrap_or_else(any);
+            let incarnation_id = self.context.roster().last_start(name).max(replicated).unwrap_or_else(any);
             let (left, now) = (
                 Observation {
                     replica: incarnation_id,
@@ -162,7 +174,6 @@ impl Replicas {
                 clock::now(),
             );
             self.sets.with_replication(now, |it| it.node.handle_observation(left, now));
-            self.transport.forget_member(name);
         }
         ForgetMemberAnswer
     }
@@ -176,7 +187,7 @@ impl Replicas {
         // The answer is not final while a node is unreachable or starting: one of its sessions may exist only in its
         // replica.
         let is_busy = !self.context.reaches_all()
-            || self.sets.has_just_restarted_member()
+            || self.context.roster().is_any_recovering()
             || self.replicas_of(former).iter().any(ReplicaSummary::is_untaken)
                 && !self.is_handing_over_replicas();
         MessagesNeededAnswer {
@@ -188,12 +199,12 @@ impl Replicas {
     fn answer_heirs(&self) -> HeirSearchAnswer {
         let is_of_ended = |replica: &ReplicaSummary| {
             replica.is_untaken()
-                && !self.sets.is_member(&replica.head.of)
+                && !self.context.roster().has_start(&replica.head.of)
                 && self.is_responsible_keeper(replica)
         };
         HeirSearchAnswer {
             may_inherit: !self.transport.is_ready()
-                || self.sets.has_just_restarted_member()
+                || self.context.roster().is_any_recovering()
                 || self.context.host.replicas().iter().any(is_of_ended),
             origins: self.streams.inherited_origins().iter().map(origin_id_of).collect(),
         }

@@ -166,7 +166,7 @@ pub(in crate::cluster) async fn run_block_garbage_collection(replicas: Arc<Repli
         // A member that is unreachable, or has just started, may have a backlog that refers to a block which it has yet
         // to fetch.
         let reaches_all =
-            replicas.reaches_all_members(|_| false) && !replicas.sets.has_just_restarted_member();
+            replicas.reaches_all_members(|_| false) && !replicas.context.roster().is_any_recovering();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(BLOCKS_PER_QUESTION_MAX) {
             let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
@@ -177,7 +177,7 @@ pub(in crate::cluster) async fn run_block_garbage_collection(replicas: Arc<Repli
                     .ask_all::<NeededBlocks>(&CustodyQuestion::Blocks(names.iter().copied().collect()))
                     .await;
                 blocks.lend(answers.all().flat_map(|needed| &needed.0).copied());
-                if !answers.include_all_of(&replicas.sets.other_members()) {
+                if !answers.include_all_of(&replicas.context.roster().current(clock::now())) {
                     part.iter().filter(|block| block.is_lent).for_each(|block| _ = names.remove(&block.name));
                 }
                 names.retain(|name| {
@@ -208,8 +208,8 @@ impl Replicas {
     /// Returns whether this node is ready, and every other member answers. Members for which `except` holds are
     /// ignored.
     fn reaches_all_members(&self, except: impl Fn(&NodeName) -> bool) -> bool {
-        let is_there = |name| except(name) || self.sets.is_member_responsive(name) != Some(false);
-        self.transport.is_ready() && self.sets.other_members().iter().all(is_there)
+        let is_there = |name| except(name) || self.context.is_member_responsive(name) != Some(false);
+        self.transport.is_ready() && self.context.roster().current(clock::now()).iter().all(is_there)
     }
 
     /// Asks a node for a block. Returns whether it has answered.

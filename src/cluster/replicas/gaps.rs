@@ -106,6 +106,19 @@ impl Replicas {
         self.report_incarnation_losses(name, |_| DiskStateCompleteness::Missing);
     }
 
+    /// Reports the end of a node without a data directory whose last incarnation is about to be forgotten by timeout. Only
+    /// the live member with the lowest name reports it.
+    pub(in crate::cluster) fn report_if_diskless(&self, start: &IncarnationId) {
+        let (roster, me) = (self.context.roster(), self.context.name_of_node());
+        if roster.hints(&start.name).is_some_and(|it| it.is_diskless)
+            && roster.last_start(&start.name).as_ref() == Some(start)
+            && roster.live_names().first() == Some(me)
+            && let Some(evidence) = self.evidence_about(&start.name).get(start)
+        {
+            self.context.report_incarnation_data_loss(start, evidence, DiskStateCompleteness::Missing);
+        }
+    }
+
     /// Reports a possible loss for each earlier incarnation of this node that neither the disk nor a current replica
     /// covers.
     pub(super) fn report_own_incarnation_losses(&self) {
@@ -149,14 +162,38 @@ impl Replicas {
         }
     }
 
+    /// Returns how each known incarnation of a node has ended and which replica it had, unless it has left the cluster.
     pub(super) fn evidence_about(&self, name: &NodeName) -> BTreeMap<IncarnationId, IncarnationEvidence> {
         let mut replicas = self.context.host.replicas();
         replicas.retain(|replica| replica.head.of.name == *name && self.are_sessions_replicated());
-        let replicated = replicas
-            .iter()
-            .map(|replica| replica.head.of.incarnation)
-            .chain(self.sets.last_taken_over_incarnation(name));
-        let mut all = self.sets.evidence_about(name, replicated.collect(), clock::now());
+        let (roster, mut receipts) = (self.context.roster(), self.sets.takeover_records(name));
+        let numbers = (replicas.iter().map(|it| it.head.of.incarnation))
+            .chain(receipts.keys().max().copied())
+            .chain(roster.last_missing_start(name));
+        let mut starts = roster.starts_of(name);
+        starts.extend(numbers.map(|incarnation| IncarnationId { name: name.clone(), incarnation }));
+        let mut all = BTreeMap::new();
+        for start in starts.into_iter().filter(|it| !self.sets.node().has_left(it)) {
+            all.entry(start).or_insert_with_key(|start| {
+                let (member, (taken, end)) = (
+                    self.context.members.published_by(start),
+                    receipts.remove(&start.incarnation).unwrap_or_default(),
+                );
+                let fate = match member.keepers.present.is_none() && member.keepers.former.is_some() {
+                    true => ReplicationEndReason::NodeWentOn,
+                    false => ReplicationEndReason::KeeperEnded,
+                };
+                IncarnationEvidence {
+                    replica: member.replicated.map(|series| (series, fate)).max(taken),
+                    end: self.context.end_of(start, clock::now()).max(end),
+                    is_unsettled: roster.starts().any(|(it, state)| it == start && state.is_some()),
+                    inventory: member
+                        .inventory
+                        .and_then(|text| serde_json::from_str(&text).ok())
+                        .unwrap_or_default(),
+                }
+            });
+        }
         for replica in replicas {
             let (Some(known), head) = (all.get_mut(&replica.head.of), &replica.head) else { continue };
             let is_complete = head.is_complete

@@ -7,6 +7,7 @@ use rumormq_gossip::{Incarnation, IncarnationId};
 
 use super::Replicas;
 use super::own::ReplicaScope;
+use super::separation::PUBLISHED_WILLS_NOTICE_WITHIN;
 use crate::cluster::observe::LongWorkKind;
 use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::custody::CustodyMessage;
@@ -97,7 +98,8 @@ impl Replicas {
         });
         let stands_in = replicas.iter().any(|replica| replica.is_untaken() || replica.has_wills);
         let is_single = self.single_at.lock().is_some();
-        let waits = is_single || !replicas.is_empty() || !context.reaches_all();
+        let waits =
+            is_single || self.wills.lock().is_reuniting() || !replicas.is_empty() || !context.reaches_all();
         earliest([resumes_at, stands_in.then(|| next_busy_tick(now)), waits.then(|| next_waiting_tick(now))])
     }
 
@@ -105,12 +107,15 @@ impl Replicas {
     /// restart or a long partition.
     pub fn awaits_takeover_notice(&self, now: Instant) -> bool {
         let was_apart = self.separation.lock().may_have_caused_takeover(now);
-        self.context.phase() == NodePhase::Restored || was_apart && self.sets.has_just_met_member(now)
+        let is_back =
+            || self.context.roster().last_return().is_some_and(|at| now < at + PUBLISHED_WILLS_NOTICE_WITHIN);
+        self.context.phase() == NodePhase::Restored
+            || was_apart && (self.context.expects_member_changes() || is_back())
     }
 
     /// Returns whether this node sees fewer than half of the members of its site. Those that have announced a stop do not count.
     pub fn is_minority(&self, now: Instant) -> bool {
-        let mut others = self.sets.members_to_ask(self.transport.recent_members(now));
+        let mut others = self.context.members_to_ask(now);
         others.retain(|name, _| !self.context.is_far(name));
         let seen =
             others.values().flatten().filter(|incarnation_id| self.context.answers(incarnation_id)).count();

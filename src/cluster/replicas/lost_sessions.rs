@@ -23,7 +23,7 @@ pub(super) fn report_sessions_lost_before(
     start: &IncarnationId,
     found: &RecoveredIncarnations,
 ) {
-    let mut lost = sets.incarnations_of_node(&start.name);
+    let mut lost = context.roster().starts_of(&start.name);
     lost.retain(|it| it < start && found.lacks(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
     report_incarnation_sessions_lost(context, sets, &lost);
@@ -39,8 +39,9 @@ pub(super) fn report_skipped_sessions_lost(
     found: &RecoveredIncarnations,
     disk: &StateOnDisk,
 ) {
-    for start in sets
-        .incarnations_of_node(&peer.name)
+    for start in context
+        .roster()
+        .starts_of(&peer.name)
         .iter()
         .filter(|start| found.has_skipped_incarnation(start, disk))
     {
@@ -79,12 +80,13 @@ pub(super) fn notify_origins_of_lost_sessions(
     for origin in &context.reachable() {
         context.tell(origin, &CustodyMessage::SessionsLost(of.clone()));
     }
-    report_kept_messages_lost(sets, streams, of, &context.me());
+    report_kept_messages_lost(context, sets, streams, of, &context.me());
 }
 
 /// Reports as lost the messages kept here for the node `of`, whose sessions are lost. Does so only if no incarnation of
 /// `of` is known, or one other than `teller` has had a persistent session.
 pub(super) fn report_kept_messages_lost(
+    context: &ClusterContext,
     sets: &ReplicatedSets,
     streams: &ForwardStreams,
     of: &NodeName,
@@ -92,9 +94,7 @@ pub(super) fn report_kept_messages_lost(
 ) {
     let had_session =
         |start: &IncarnationId| start != teller && !sets.persistent_sessions_of(start).is_empty();
-    if sets.awaited_members_not_in_sets().contains(of)
-        || sets.incarnations_of_node(of).iter().any(had_session)
-    {
+    if context.roster().is_unheard(of) || context.roster().starts_of(of).iter().any(had_session) {
         streams.report_kept_as_lost(of);
     }
 }

@@ -47,6 +47,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 use tokio::sync::{Notify, watch};
 
+use crate::cluster::catch_all::CatchAllRoutes;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::ForwardStreams;
 use crate::cluster::founding::ClusterAge;
@@ -58,7 +59,9 @@ use crate::cluster::shared::SharedMessageStore;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
 use crate::cluster::wire::{PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY};
-use crate::custody::{Keeper, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryStage};
+use crate::custody::{
+    Keeper, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryStage, WillNews, WillWatch,
+};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 use crate::machine::clock;
 pub(super) use blocks::{fetch_blocks, run_block_garbage_collection};
@@ -80,6 +83,7 @@ pub struct Replicas {
     age: Arc<ClusterAge>,
     streams: Arc<ForwardStreams>,
     sets: Arc<ReplicatedSets>,
+    catch_all: Arc<CatchAllRoutes>,
     shared: Arc<SharedMessageStore>,
     readers: Arc<CatchUpReaders>,
     heirs: Arc<EndedOriginForwarder>,
@@ -90,12 +94,7 @@ pub struct Replicas {
     incoming: IncomingReplicas,
     keeper: Mutex<Keeper>,
     separation: Mutex<PartitionTimes>,
-    /// The newest claim and the longest will delay for which keepers have published wills of this node's clients, as
-    /// far as this node has acted on that.
-    ended_wills: Mutex<Option<(rumormq_gossip::Stamp, std::time::Duration)>>,
-    /// Whether a long partition has just healed. Then the retained messages must be checked for wills of connected
-    /// clients that the other side has published.
-    is_reuniting: std::sync::atomic::AtomicBool,
+    wills: Mutex<WillWatch>,
     /// The time of the last tick, if this node lacked a complete replica then. It feeds the metric of unreplicated
     /// time.
     single_at: Mutex<Option<Instant>>,
@@ -124,6 +123,7 @@ impl Replicas {
         age: Arc<ClusterAge>,
         streams: Arc<ForwardStreams>,
         sets: Arc<ReplicatedSets>,
+        catch_all: Arc<CatchAllRoutes>,
         shared: Arc<SharedMessageStore>,
         readers: Arc<CatchUpReaders>,
         heirs: Arc<EndedOriginForwarder>,
@@ -143,6 +143,7 @@ impl Replicas {
             age,
             streams,
             sets,
+            catch_all,
             shared,
             readers,
             heirs,
@@ -151,8 +152,7 @@ impl Replicas {
             acknowledged: watch::Sender::new((0, 0)),
             incoming: IncomingReplicas::default(),
             separation: Mutex::default(),
-            ended_wills: Mutex::default(),
-            is_reuniting: Default::default(),
+            wills: Mutex::default(),
             single_at: Mutex::default(),
             resumes_at: Mutex::default(),
             questions: OpenQuestions::default(),
@@ -214,7 +214,9 @@ impl Replicas {
             CustodyMessage::TakenAck(replica, wills, is_whole) => {
                 self.handle_takeover_notice_ack(replica, &wills, is_whole)
             }
-            CustodyMessage::WillPublished(client, claim) => self.context.host.end_will(&client, claim),
+            CustodyMessage::WillPublished(client, claim) => {
+                self.context.host.give_up_wills(WillNews::Named(&client, claim))
+            }
             CustodyMessage::WantBlock(name) => self.serve_block(from, name),
             CustodyMessage::BlockLater(name) => self.handle_block_deferred(from, name),
             CustodyMessage::Block(name, bytes) => self.handle_block(from, name, bytes),
@@ -232,17 +234,23 @@ impl Replicas {
                 lost_sessions::report_sessions_lost_before(&self.context, &self.sets, from, &found)
             }
             CustodyMessage::LastStarts(starts) => {
-                starts.iter().for_each(|it| self.sets.note_last_incarnation(it))
+                self.context.update_roster(|roster| starts.iter().for_each(|it| roster.handle_hearsay(it)))
             }
             CustodyMessage::LostClaims(claims) => {
                 _ = lost_sessions::report_replaced_sessions_lost(&self.context, &claims)
             }
             CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {
-                let mut lost = self.sets.incarnations_of_node(&of);
+                let mut lost = self.context.roster().starts_of(&of);
                 lost.retain(|start| start != from);
-                if self.gaps.is_news(&lost) || self.sets.awaited_members_not_in_sets().contains(&of) {
-                    lost_sessions::report_kept_messages_lost(&self.sets, &self.streams, &of, from)
+                if self.gaps.is_news(&lost) || self.context.roster().is_unheard(&of) {
+                    lost_sessions::report_kept_messages_lost(
+                        &self.context,
+                        &self.sets,
+                        &self.streams,
+                        &of,
+                        from,
+                    )
                 }
             }
             CustodyMessage::Heir(message) => self.heirs.handle_inherited_batch_or_ack(from, message),

@@ -71,14 +71,14 @@ impl Replicas {
     /// Removes a node that will not come back from the cluster, as if it had left. Its keeper takes over first. Any
     /// unreachable member may be that keeper, so this waits until each is back or is being forgotten, too.
     pub async fn forget(&self, name: &NodeName) {
-        if self.possible_keepers(name).iter().any(|it| self.sets.is_member_responsive(it) == Some(false)) {
+        if self.possible_keepers(name).iter().any(|it| self.context.is_member_responsive(it) == Some(false)) {
             tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and run `rumormq forget` again if this node restarts first");
         }
         let (mut asker, mut takeover) =
             (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), DepartedNodeTakeover::default());
         loop {
             asker.next_round().await;
-            if self.sets.is_member_responsive(name) != Some(false) {
+            if self.context.is_member_responsive(name) != Some(false) {
                 return;
             }
             if takeover.is_over() {
@@ -97,7 +97,7 @@ impl Replicas {
     /// Reports what is lost with a forgotten member. `had_replica` says whether a keeper has just taken over its sessions.
     fn report_forgotten_member_losses(&self, name: &NodeName, had_replica: bool) {
         let Replicas { context, sets, .. } = self;
-        let starts = sets.incarnations_of_node(name);
+        let starts = context.roster().starts_of(name);
         // A keeper that was unreachable for a time lacks the newest sessions. It has claimed all others by now, so the
         // lost ones are known once this node has converged.
         let is_known = !had_replica || sets.node().converged();
@@ -117,9 +117,9 @@ impl Replicas {
 
     /// Returns the other members that may have a replica of a node, and are not to be forgotten themselves.
     fn possible_keepers(&self, of: &NodeName) -> BTreeSet<NodeName> {
-        let (now, mut members) = (clock::now(), self.sets.other_members());
+        let (now, mut members) = (clock::now(), self.context.roster().current(clock::now()));
         // A node's keeper is in the same site, unless the node has announced a keeper in another site.
-        let starts = self.sets.incarnations_of_node(of);
+        let starts = self.context.roster().starts_of(of);
         let named: Vec<_> =
             starts.iter().filter_map(|it| self.context.members.published_by(it).keepers.present).collect();
         members.retain(|name| {

@@ -44,11 +44,15 @@ impl Replicas {
             // cluster that it meets for its own. And a peer is sent all messages until it has announced that it has its
             // sessions.
             let are_missing = self.age.awaits_peer_founding_time(context)
-                || !context.config.known.is_empty() && context.lacks_member_announcements();
+                || !context.config.remembered.peers.is_empty() && context.lacks_member_announcements();
             // Members whose routes are unknown are counted separately, because they become peers only when this node
             // begins to serve.
-            let has_peers = !context.peers.all().is_empty()
-                || !self.sets.members_with_unknown_routes(clock::now()).is_empty();
+            let unknown =
+                self.catch_all.members_with_unknown_routes(clock::now()).into_iter().map(|it| it.name);
+            let mut peers = context.peers.all().into_iter().map(|it| it.name().clone()).chain(unknown);
+            // A member that had stopped before this node's last start ended has no later state of it.
+            let has_peers =
+                context.has_links() || peers.any(|name| self.catch_all.filters_at_stop(&name).is_none());
             self.poll(|life| life.handle_announcements(are_missing, has_peers, clock::now()));
             context.phase() >= NodePhase::Serving
         };
@@ -113,7 +117,10 @@ impl Replicas {
     pub fn may_lack_sessions(&self, now: Instant) -> bool {
         match self.recovery_stage() {
             RecoveryStage::Done => self.life.lock().has_just_lost_sessions(now),
-            _ => self.awaits_first_peer() || self.sets.is_unknown(self.context.name_of_node()),
+            _ => {
+                self.awaits_first_peer()
+                    || self.context.roster().has_unknown_routes(self.context.name_of_node())
+            }
         }
     }
 
@@ -136,7 +143,7 @@ impl Replicas {
     /// the current one, `settled`. The member has recovered while it could not reach this node, and does not know of
     /// them.
     pub(in crate::cluster) fn report_lost_between(&self, found: Incarnation, settled: &IncarnationId) {
-        let mut lost = self.sets.incarnations_of_node(&settled.name);
+        let mut lost = self.context.roster().starts_of(&settled.name);
         lost.retain(|it| found < it.incarnation && it < settled);
         if !self.gaps.is_news(&lost) {
             return;
@@ -217,19 +224,19 @@ impl Replicas {
             LifecycleStep::Release(needs) => {
                 streams.inbound().release(&needs);
                 if !needs.contains(&streams.number()) {
-                    sets.unroute_earlier_incarnations();
+                    self.catch_all.unroute_earlier_incarnations();
                 }
             }
             LifecycleStep::WarnOfReplicas => tracing::warn!(
                 "clients are let in before all sessions have a replica again: check that session_copies is 2 on all nodes before you stop another one"
             ),
             LifecycleStep::KeepForUnknown => {
-                sets.add_catch_all_if_routes_unknown(&sets.members_with_unknown_routes(now), now);
+                self.catch_all.add_if_routes_unknown(&self.catch_all.members_with_unknown_routes(now), now);
                 let (mut members, awaited) = (transport.known_peers(), sets.members_with_routes_pending(now));
                 members.retain(|member| awaited.contains(&member.name));
-                sets.add_catch_all_if_routes_unknown(&members, now);
+                self.catch_all.add_if_routes_unknown(&members, now);
             }
-            LifecycleStep::KeepForEarlier => sets.route_to_earlier_incarnations(),
+            LifecycleStep::KeepForEarlier => self.catch_all.route_to_earlier_incarnations(),
         }
     }
 
@@ -263,9 +270,9 @@ impl Replicas {
         let incarnation_ids: Vec<IncarnationId> = sets.node().replicas().cloned().collect();
         // Includes the keepers that the answers name, because gossip may not have listed them as members yet.
         let mut absent: BTreeSet<NodeName> = self.life.lock().named_keepers(answers);
-        absent.retain(|name| *name != me.name && !self.transport.has_forgotten(name));
-        absent.extend(sets.member_names(now));
-        absent.retain(|name| !sets.has_left(name) && reachable.iter().all(|it| it.name != *name));
+        absent.retain(|name| *name != me.name);
+        absent.extend(context.roster().current(now));
+        absent.retain(|name| !context.roster().has_left(name) && reachable.iter().all(|it| it.name != *name));
         let gets_replicas = |name: &NodeName| context.site().copies_across || !context.is_far(name);
         let is_stranded = |id: &str| sets.owner_elsewhere(id).is_some_and(|it| !context.answers(&it.owner));
         let unreachable = incarnation_ids.iter().filter(|it| **it != me && !reachable.contains(it));
@@ -279,9 +286,10 @@ impl Replicas {
             owes_forwards: reachable
                 .iter()
                 .any(|to| self.streams.is_paused(&to.name) && context.is_awaited(&to.name)),
-            lacks_routes: reachable
-                .iter()
-                .any(|of| sets.is_unknown(&of.name) && !sets.knows_routes_of(&of.name, now)),
+            lacks_routes: reachable.iter().any(|of| {
+                context.roster().has_unknown_routes(&of.name)
+                    && sets.incarnations_with_routes(&of.name, now).next().is_none()
+            }),
             stored: self.disk_state().batches.into_iter().map(|(start, _)| start).max(),
             replicates_sessions: self.are_sessions_replicated(),
         }
@@ -305,8 +313,8 @@ async fn run(replicas: Arc<Replicas>) {
         let now = clock::now();
         // Replicas stay within their site, so this node does not wait for those of other sites to become complete.
         answers.others.iter_mut().for_each(|(from, it)| it.is_whole |= replicas.context.is_far(&from.name));
-        replicas.sets.note_groups_of_unknown_members(answers.all().flat_map(|it| it.groups.clone()));
-        answers.all().for_each(|it| replicas.sets.add_catch_all_if_routes_unknown(&it.unknown, now));
+        replicas.catch_all.note_groups(answers.all().flat_map(|it| it.groups.clone()));
+        answers.all().for_each(|it| replicas.catch_all.add_if_routes_unknown(&it.unknown, now));
         if joins_late && answers.are_complete() && !answers.asked.is_empty() {
             replicas.age.handle_answered();
         }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use crate::custody::Keeper;
 
 /// The time after a partition heals within which a keeper says which wills it has published.
-const PUBLISHED_WILLS_NOTICE_WITHIN: Duration = Duration::from_secs(5);
+pub(super) const PUBLISHED_WILLS_NOTICE_WITHIN: Duration = Duration::from_secs(5);
 
 /// The periods of this node's last partition. Each is extended by the time that keepers need to say what they have
 /// done.

@@ -19,7 +19,8 @@ use super::questions::PeerQuestionRounds;
 use crate::cluster::sets::UnresolvedOrigins;
 use crate::cluster::wire::custody::CustodyQuestion;
 use crate::custody::{
-    HeirSearchAnswer, MessagesNeededAnswer, QuestionRoundPauseRange, RecoveryAnswer, UnneededRoundsByOrigin,
+    ClaimsAnswer, HeirSearchAnswer, MessagesNeededAnswer, QuestionRoundPauseRange, RecoveryAnswer,
+    UnneededRoundsByOrigin,
 };
 use crate::machine::clock;
 
@@ -33,17 +34,21 @@ pub async fn release_ended_nodes_messages(replicas: Arc<Replicas>) {
     let mut of_heirs = (0, UnneededRoundsByOrigin::default());
     let read = || {
         (
-            streams.mark_streams_to_departed_nodes(|to| sets.has_left(to)),
+            streams.mark_streams_to_departed_nodes(|to| context.roster().has_left(to)),
             streams.inbound().origins_keeping_all_forwards(),
             // A node that has just started has no peer yet for the members that it remembers.
             context.reaches_all() && replicas.possible_heirs(None).is_some(),
-            sets.doubts(),
+            sets.origins.doubts(),
+            replicas.handovers.pins.wants_claims_confirmed(),
         )
     };
     let mut kept = read();
     loop {
         asker.next_round_or_news(|| std::mem::replace(&mut kept, read()) != kept).await;
-        let (left, new, reaches_all, doubts) = kept.clone();
+        let (left, new, reaches_all, doubts, wants_claims) = kept.clone();
+        if wants_claims && reaches_all {
+            confirm_claims(&replicas, asker, doubts.epoch).await;
+        }
         if of_heirs.0 != doubts.epoch {
             of_heirs = (doubts.epoch, UnneededRoundsByOrigin::default());
         }
@@ -79,6 +84,15 @@ pub async fn release_ended_nodes_messages(replicas: Arc<Replicas>) {
     }
 }
 
+/// Asks all members for their last claim. If this node has all, a session without a claim has ended.
+async fn confirm_claims(replicas: &Replicas, asker: &mut PeerQuestionRounds<'_>, epoch: u64) {
+    let answers = asker.ask_all::<ClaimsAnswer>(&CustodyQuestion::Claims).await;
+    if answers.are_complete() && answers.others.iter().all(|(peer, it)| replicas.has_claims_of(peer, it.last))
+    {
+        replicas.handovers.pins.note_claims_confirmed(epoch);
+    }
+}
+
 /// Asks members whether they are heirs of ended origins, that is, hold their undelivered messages. Origins with a
 /// possible heir that cannot be asked are left out of this round.
 async fn ask_for_heirs(
@@ -100,13 +114,13 @@ async fn ask_for_heirs(
     }
     let answers =
         asker.ask_nodes_and_self::<HeirSearchAnswer>(&Vec::from_iter(members), &CustodyQuestion::Heirs).await;
-    let (known, me) = (replicas.sets.origin_presence(clock::now()).heirs, replicas.context.me());
+    let (known, me) = (replicas.sets.origins.presence(clock::now()).heirs, replicas.context.me());
     let heirs = answers.others.iter().chain(answers.own.iter().map(|own| (&me, own)));
     let named = heirs.flat_map(|(heir, answer)| answer.origins.iter().map(move |origin| (*origin, heir)));
     let unannounced = named.filter(|(origin, heir)| known.get(origin).is_none_or(|it| !it.contains(heir)));
     let are_sure = answers.are_complete() && !answers.all().any(|answer| answer.may_inherit);
     let unannounced = are_sure.then(|| unannounced.map(|(origin, _)| origin).collect());
-    replicas.sets.note_heirs_known(
+    replicas.sets.origins.note_heirs_known(
         &unneeded_origins_after_round("heirs", rounds, &origins, unannounced),
         doubts.epoch,
     );
@@ -133,16 +147,17 @@ impl Replicas {
     /// Returns the members that may hold the undelivered messages of an ended origin: those of its site, or all if its
     /// keeper may have been in another site. Returns `None` if one of these members cannot be asked.
     fn possible_heirs(&self, origin: Option<&NodeName>) -> Option<Vec<IncarnationId>> {
-        let mut names = self.sets.member_names(clock::now());
+        let mut names = self.context.roster().current(clock::now());
         // After a restart, this node knows neither the site of a former member nor that it has left.
         let stays = origin.filter(|name| {
-            (names.contains(*name) || *name == self.context.name_of_node()) && !self.sets.has_left(name)
+            (names.contains(*name) || *name == self.context.name_of_node())
+                && !self.context.roster().has_left(name)
         });
         let site =
             stays.filter(|_| !self.context.site().copies_across).map(|name| self.context.site_of(name));
         names.retain(|name| {
             name != self.context.name_of_node()
-                && !self.sets.has_left(name)
+                && !self.context.roster().has_left(name)
                 && site.as_ref().is_none_or(|site| *site == self.context.site_of(name))
         });
         let can_answer =

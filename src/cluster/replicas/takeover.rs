@@ -1,13 +1,12 @@
 //! Takes over the contents of a replica, and later tells the replica's node what was taken.
 
-use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 
 use super::Replicas;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaTakeoverNotice};
-use crate::custody::{ReplicaNumber, ReplicaSummary, SupersededDiskData};
+use crate::custody::{ReplicaNumber, ReplicaSummary, SupersededDiskData, WillNews};
 use crate::machine::clock;
 use crate::rules::SinkBacklogKeys;
 
@@ -32,7 +31,7 @@ impl Replicas {
     /// Takes over the sessions of a replica, a few at a time, and then the rest of it. Returns whether its time has run
     /// out.
     pub(super) fn take_over(&self, replica: &ReplicaSummary, now: Instant) -> bool {
-        if self.sets.awaits_new_member_gossip(now) {
+        if self.context.awaits_new_member_gossip(now) {
             return false;
         }
         let (host, began) = (&self.context.host, clock::now());
@@ -75,7 +74,7 @@ impl Replicas {
             tracing::debug!(of = %replica.head.of, "the sessions in the replica are taken over");
             self.record_replica_takeover(&replica.head.of, now);
             host.take_rest(replica.id);
-            self.sets.review_heirs();
+            self.sets.origins.review_heirs();
         }
         false
     }
@@ -105,23 +104,25 @@ impl Replicas {
 
     /// Disconnects the clients whose wills any keeper has published, so that they announce themselves again.
     pub(super) fn disconnect_if_will_published(&self, now: Instant) {
-        let (starts, scope) = {
+        let (mut starts, scope) = {
             let own = self.own.lock();
             (own.incarnations.clone(), own.scope)
         };
-        let published = starts.iter().filter_map(|start| self.sets.wills_published(start)).max();
-        let is_news = std::mem::replace(&mut *self.ended_wills.lock(), published) != published;
-        if let Some((claim, delay)) = published.filter(|_| is_news) {
-            self.context.host.drop_wills_up_to(claim, delay, scope != Some(super::ReplicaScope::Sessions));
-        }
-        // After a long partition, only the retained messages may show which wills were published: the keeper has
-        // dropped the replica.
-        if self.sets.had_long_unreachable_member(now) && self.sets.has_just_met_member(now) {
-            self.is_reuniting.store(true, Ordering::Relaxed);
-        } else if self.is_reuniting.load(Ordering::Relaxed) && self.sets.has_converged() {
-            self.is_reuniting.store(false, Ordering::Relaxed);
+        // The keeper's own notice may take longer than a restarted node waits with the wills from its disk.
+        starts.extend(self.context.host.restored_batches().into_iter().map(|(start, _)| start).max());
+        let of_persistent = scope != Some(super::ReplicaScope::Sessions);
+        let record = starts.iter().filter_map(|start| self.sets.wills_published(start)).max();
+        let record = record.map(|(claim, delay)| WillNews::Recorded { claim, delay, of_persistent });
+        let (roster, mut watch) = (self.context.roster(), self.wills.lock());
+        let has_all = || !self.context.expects_member_changes() && self.sets.has_converged();
+        let news = [
+            watch.handle_record(record),
+            watch.handle_members(roster.epoch(), roster.had_long_absence(now), has_all),
+        ];
+        drop(watch);
+        for news in news.into_iter().flatten() {
             self.context.activity.note();
-            self.context.host.drop_wills_already_retained(now);
+            self.context.host.give_up_wills(news);
         }
     }
 
@@ -131,7 +132,7 @@ impl Replicas {
         ReplicaTakeoverNotice { replica, of, wills, whole, positions, shares }: ReplicaTakeoverNotice,
     ) -> CustodyMessage {
         let host = &self.context.host;
-        wills.iter().for_each(|(_, client, claim)| host.end_will(client, *claim));
+        wills.iter().for_each(|(_, client, claim)| host.give_up_wills(WillNews::Named(client, *claim)));
         let is_own = self.own.lock().incarnations.contains(&of);
         // Removes the waiting messages that the keeper has taken over. If this node has not restarted since, it keeps the rows
         // for sinks: their publishers are still here, and their next rows must not overtake those that the keeper has.
@@ -146,7 +147,7 @@ impl Replicas {
         match whole {
             Some((through, _)) if is_own => host.drop_delayed_messages(through, false),
             Some((_, outdated)) if outdated > SupersededDiskData::Nothing => {
-                host.drop_restored_wills();
+                host.give_up_wills(WillNews::DiskOutdated);
                 if outdated >= SupersededDiskData::Delayed {
                     host.drop_delayed_messages(u64::MAX, true);
                 }

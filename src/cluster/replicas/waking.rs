@@ -36,14 +36,17 @@ pub(in crate::cluster) async fn watch_for_process_suspension(replicas: Arc<Repli
 }
 
 impl Replicas {
+    /// Returns whether this node has a peer's session claims up to its change `last`.
+    pub(super) fn has_claims_of(&self, peer: &IncarnationId, last: u64) -> bool {
+        self.sets.node().applied(SESSION_CLAIMS_SET, peer).map_or(0, |head| head.seq) >= last
+    }
+
     /// Waits, after a suspension, until this node has its peers' latest session claims. Returns whether they have come
     /// in time.
     async fn await_claims_after_suspension(&self, mut waking: WaitAfterSuspension) -> bool {
         let (mut asker, began) =
             (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), clock::now());
-        let has_claims = |peer: &IncarnationId, last| {
-            self.sets.node().applied(SESSION_CLAIMS_SET, peer).map_or(0, |head| head.seq) >= last
-        };
+        let has_claims = |peer: &IncarnationId, last| self.has_claims_of(peer, last);
         let is_connected = |id: &str| self.context.host.connection(id).is_some_and(|(_, is_open)| is_open);
         let has_acted = || !self.handovers.departing().iter().any(|id| is_connected(id));
         while !waking.is_over(has_claims, has_acted, clock::now()) {

@@ -23,8 +23,8 @@ use tokio::time::{sleep_until, timeout, timeout_at};
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Peer;
+use crate::cluster::membership::Standing;
 use crate::cluster::network::link_state::is_slow;
-use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::forward::append_skippable;
 use crate::cluster::wire::kind;
@@ -62,7 +62,6 @@ pub(crate) struct WithRequestId<T> {
 pub struct InterNodeRequests {
     context: Arc<ClusterContext>,
     transport: Arc<ClusterTransport>,
-    sets: Arc<ReplicatedSets>,
     /// The handlers. Add them before the cluster starts.
     pub dispatcher: PeerRequestDispatcher,
     classes: [RequestClassState; 4],
@@ -123,11 +122,7 @@ impl EncodedRequest {
 }
 
 impl InterNodeRequests {
-    pub(super) fn new(
-        context: Arc<ClusterContext>,
-        transport: Arc<ClusterTransport>,
-        sets: Arc<ReplicatedSets>,
-    ) -> InterNodeRequests {
+    pub(super) fn new(context: Arc<ClusterContext>, transport: Arc<ClusterTransport>) -> InterNodeRequests {
         let classes = RequestClass::PERMITS.map(|(asking, answering)| RequestClassState {
             asking: Semaphore::new(asking),
             answering: Arc::new(Semaphore::new(answering)),
@@ -136,7 +131,6 @@ impl InterNodeRequests {
         InterNodeRequests {
             context,
             transport,
-            sets,
             dispatcher: PeerRequestDispatcher::default(),
             classes,
             pending: Mutex::default(),
@@ -206,13 +200,12 @@ impl InterNodeRequests {
 
     /// Returns the live incarnation of each other member, or the reason why it has none.
     fn members(&self) -> BTreeMap<NodeName, Result<IncarnationId, NoResponseReason>> {
-        let mut members = BTreeMap::new();
-        members
-            .extend(self.sets.missing_members().into_iter().map(|name| (name, Err(NoResponseReason::Dead))));
+        let (mut members, roster) = (BTreeMap::new(), self.context.roster());
+        members.extend(roster.outside_sets().map(|name| (name.clone(), Err(NoResponseReason::Dead))));
         members.extend(
-            self.sets.stopped_members().into_iter().map(|name| (name, Err(NoResponseReason::Stopped))),
+            roster.names_in(Standing::Stopped).map(|name| (name.clone(), Err(NoResponseReason::Stopped))),
         );
-        let expected = self.sets.members_to_ask(self.transport.recent_members(clock::now()));
+        let expected = self.context.members_to_ask(clock::now());
         members.extend(expected.into_iter().map(|(name, start)| (name, start.ok_or(NoResponseReason::Dead))));
         members
     }

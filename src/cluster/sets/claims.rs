@@ -302,7 +302,7 @@ impl ReplicatedSets {
     /// Returns up to `limit` client identifiers that begin with `prefix` and whose owners are down or unreachable, in
     /// order, each with the owner's name. It reads only the claims of these nodes.
     pub fn sessions_of_absent_nodes(&self, prefix: &str, limit: usize) -> Vec<(String, String)> {
-        let (live, node) = (self.live_names(), self.node());
+        let (live, node) = (self.context.roster().live_names(), self.node());
         let absent = node.replicas().filter(|incarnation_id| !live.contains(&incarnation_id.name));
         let keys = absent
             .flat_map(|incarnation_id| node.elements_of(SESSION_CLAIMS_SET, incarnation_id))
@@ -325,7 +325,7 @@ impl ReplicatedSets {
 
     /// Returns the clients whose persistent sessions live nodes own. It takes the lock once for each client.
     pub fn persistent_sessions_of_live_nodes(&self) -> Vec<String> {
-        let live = self.live_names();
+        let live = self.context.roster().live_names();
         let incarnation_ids: BTreeSet<_> = self.node().replicas().cloned().collect_set();
         // A session that moves during this scan is not missed: its previous claim is pruned only later.
         let claims = incarnation_ids

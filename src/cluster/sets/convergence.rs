@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use rumormq_gossip::{IncarnationId, LaneLag, MemberState, NodeName};
 
 use super::ReplicatedSets;
+use crate::cluster::membership::Standing;
 use crate::cluster::observe::{ClusterEvidence, Convergence, LaggingLane, LaneProgress, MemberEvidence};
 use crate::custody::NodePhase;
 use crate::machine::clock;
@@ -52,7 +53,11 @@ impl ReplicatedSets {
             };
             Some((name.clone(), evidence))
         });
-        let missing = self.missing_members().into_iter().map(|name| (name, MemberEvidence::Dead));
+        let roster = self.context.roster();
+        let missing = roster.outside_sets().map(|name| match roster.standing(name) {
+            Some(Standing::Stopped) => (name.clone(), MemberEvidence::Stopped),
+            _ => (name.clone(), MemberEvidence::Dead),
+        });
         let is_joining = matches!(self.context.phase(), NodePhase::Restored | NodePhase::Starting);
         ClusterEvidence {
             members: missing.chain(judged).collect_map(),

@@ -6,18 +6,16 @@
 //! For example, client `display` subscribes to `room/+` on node B, which adds the filter to the set of routes. When the
 //! change reaches node A, it becomes a route to B in A's trie.
 
+mod absent_members;
 mod access;
-mod awaited_members;
 mod claims;
 mod convergence;
-mod departures;
-mod ended_starts;
 mod exclusive;
 mod health_watch;
 mod interest;
 mod loss_reports;
+mod origins;
 mod own_routes;
-mod presence;
 mod published_wills;
 mod replication;
 mod retained;
@@ -26,7 +24,8 @@ mod retained_waiters;
 mod route_bench;
 mod route_changes;
 mod status;
-mod unknown_members;
+mod sync;
+mod takeovers;
 mod user_connections;
 
 use std::ops::Deref;
@@ -47,19 +46,17 @@ use crate::cluster::wan_link::WanLink;
 use crate::machine::clock;
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, OwnClaimResult, RequestedSessionKind};
-pub use ended_starts::TAKEOVER_RECORD_KEY_PREFIX;
 pub use health_watch::ClusterStatusWatcher;
 use interest::SITE_LOCAL_SEQUENCE_BIT;
 pub use interest::{
     ACCESS_CONTROL_SET, LINK_STATE_SET, REPLICATED_SET_SPECS, RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET,
     SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET, crosses_wan_links, is_set_shown_in_status,
 };
-use presence::EndedOrigins;
-pub(crate) use presence::{PossiblePublishOrigins, UnresolvedOrigins};
+pub(crate) use origins::{PossiblePublishOrigins, PublishOrigins, UnresolvedOrigins};
 pub use replication::{SetReplication, state_label};
 pub use retained::{RetainedWriteOrder, SILENT_RETAINED_REMOVAL_MARK};
 pub use status::ClusterStatus;
-use unknown_members::NodesWithUnknownRoutes;
+pub use takeovers::TAKEOVER_RECORD_KEY_PREFIX;
 
 /// How long a node waits for the routes of a session's new owner. After that, it leaves the request that needs them
 /// unanswered.
@@ -84,14 +81,10 @@ pub struct ReplicatedSets {
     has_learnt_withdrawals: AtomicBool,
     /// Notified when this node has begun a new incarnation, so that the membership protocol restarts with it.
     restarted: Notify,
-    /// The ended origins whose messages other nodes may still deliver. No other lock is taken while this one is held.
-    ended: Mutex<EndedOrigins>,
-    /// The nodes whose routes are not known. Only the locks of the peers and of the broker's routes are taken under
-    /// this one.
-    unknown: Mutex<NodesWithUnknownRoutes>,
     /// The state of the cluster. All other locks of the cluster may be taken under this one.
     convergence: Mutex<ConvergenceTracker>,
-    started: Instant,
+    /// The origins from which publishes may still come.
+    pub(crate) origins: PublishOrigins,
 }
 
 impl ReplicatedSets {
@@ -108,10 +101,8 @@ impl ReplicatedSets {
             lacks_routes: AtomicBool::new(false),
             has_learnt_withdrawals: AtomicBool::new(false),
             restarted: Notify::new(),
-            ended: Mutex::new(EndedOrigins::new(clock::now())),
-            unknown: Mutex::default(),
             convergence: Mutex::new(ConvergenceTracker::new(clock::now())),
-            started: clock::now(),
+            origins: PublishOrigins::new(context.clone(), transport.clone(), streams.clone()),
             context,
             transport,
             streams,

@@ -8,13 +8,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::NetworkConditions;
 use rumormq_gossip::{
-    Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Message, Node, NodeName,
-    RestartReason, SetId,
+    Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Message, Node, RestartReason,
+    SetId,
 };
 use tokio::sync::watch;
 
-use super::awaited_members::LongUnreachableMembers;
-use super::departures::UnseenIncarnations;
 use super::interest::{
     ACCESS_CONTROL_SET, EXCLUSIVE_CLAIMS_SET, LINK_STATE_SET, LocalSubscriberCounts, REPLICATED_SET_SPECS,
     RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET, SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET,
@@ -45,8 +43,8 @@ pub struct SetReplication {
     /// The sets, the membership and the link graph.
     pub node: Node,
     pub(super) interest: LocalSubscriberCounts,
-    pub(super) awaited: LongUnreachableMembers,
-    pub(super) unseen: UnseenIncarnations,
+    /// The awaited starts whose routes for non-persistent sessions are out of the trie.
+    pub(super) parked: BTreeSet<IncarnationId>,
     pub(super) user_connections: super::user_connections::UserConnections,
     /// Publishers that wait until other nodes have their retained messages: all nodes, and those of this site.
     pub(super) retained_waiters: [RetainedPublishWaiters; 2],
@@ -94,13 +92,9 @@ struct EffectsAfterUnlock {
     routed: Vec<(WhenSettled, usize)>,
     confirmed: Vec<Receipt>,
     gone: Vec<IncarnationId>,
-    /// Names of nodes that have left for good.
-    left: Vec<NodeName>,
     /// Nodes of which no incarnation is known any more.
     abandoned: Vec<Arc<Peer>>,
     restarted: Option<IncarnationId>,
-    /// Whether a member is alive that was dead or unknown.
-    has_met: bool,
     /// Whether a member's state, its links or its entry in the set of sites has changed.
     changes_topology: bool,
     news: Vec<NewClusterEvent>,
@@ -111,7 +105,7 @@ impl SetReplication {
     pub fn new(config: &ClusterConfig, now: Instant) -> SetReplication {
         let mut node =
             Node::new(config.gossip.clone(), config.incarnation_id.clone(), &REPLICATED_SET_SPECS, now);
-        node.restore_left(&config.departed);
+        node.restore_left(&config.remembered.departed);
         node.limit_lead(crate::cluster::time::MEMBER_CLOCK_LEAD_MAX);
         node.handle_wall_clock(clock::cluster_ms());
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(OLD_INCARNATION_EXTRA_HOLD_MAX));
@@ -129,8 +123,7 @@ impl SetReplication {
         }
         SetReplication {
             node,
-            awaited: LongUnreachableMembers::default(),
-            unseen: UnseenIncarnations::new(&config.last_starts),
+            parked: BTreeSet::new(),
             interest: LocalSubscriberCounts::new(config.site.local_topics.clone()),
             user_connections: Default::default(),
             retained_waiters: Default::default(),
@@ -286,6 +279,11 @@ impl SetReplication {
         let ClusterContext { peers, counters, .. } = context;
         let mut effects = EffectsAfterUnlock::default();
         loop {
+            if self.node.poll_member_change() {
+                let starts = self.node.replicas().map(|it| (it.clone(), self.node.member_state(it)));
+                context.update_roster(|roster| roster.handle_starts(starts, self.node.left(), now));
+                effects.changes_topology = true;
+            }
             // A peer is told that this node has its routes only after they are in the trie.
             while let Some(event) = self.node.poll_event() {
                 self.handle_event(event, context, watcher, &mut effects, now);
@@ -318,7 +316,8 @@ impl SetReplication {
         // Only now, with their routes out of the trie, may the indexes of the ended incarnations be released for reuse.
         for incarnation_id in &effects.gone {
             self.missing_routes.remove(incarnation_id);
-            effects.abandoned.extend(self.handle_gone(incarnation_id, peers, &mut effects.confirmed, now));
+            self.parked.remove(incarnation_id);
+            effects.abandoned.extend(self.handle_gone(incarnation_id, context, &mut effects.confirmed, now));
         }
         effects.restarted = std::mem::take(&mut self.restarted);
         effects
@@ -391,32 +390,18 @@ impl SetReplication {
                 effects.news.push(NewClusterEvent { subject: EventSubject::Member, node, text });
                 match to {
                     Some(MemberState::Left) | None => {
-                        if !self.unseen.has_later(&incarnation_id) {
-                            let is_missing = !self.node.has_left(&incarnation_id)
-                                && self
-                                    .node
-                                    .replicas()
-                                    .chain([self.node.me()])
-                                    .all(|it| it.name != incarnation_id.name)
-                                && context.members.published_by(&incarnation_id).is_diskless != Some(true);
-                            if is_missing {
-                                self.unseen.insert(&incarnation_id)
-                            } else {
-                                self.unseen.remove(&incarnation_id.name)
-                            }
-                        }
-                        if to.is_some() && !self.unseen.has_later(&incarnation_id) {
-                            effects.left.push(incarnation_id.name.clone());
+                        if to.is_some()
+                            && context.roster().last_start(&incarnation_id.name).as_ref()
+                                <= Some(&incarnation_id)
+                        {
                             self.hold_publishes_for_site_routes(now + context.config.puback_timeout);
                         }
                         effects.gone.push(incarnation_id);
                     }
                     Some(state) => {
                         if state.is_live() {
-                            self.unseen.remove(&incarnation_id.name);
-                            self.handle_member_return(&incarnation_id, context);
+                            self.unpark_routes(&incarnation_id, context);
                         }
-                        effects.has_met |= state.is_live() && !from.is_some_and(MemberState::is_live);
                         if let Some(peer) = peers.find(&incarnation_id.name)
                             && peer.destination().is_none_or(|present| present == incarnation_id)
                         {
@@ -565,20 +550,13 @@ impl EffectsAfterUnlock {
             then(missed);
         }
         confirm_all(self.confirmed, now);
-        if self.has_met {
-            sets.ended.lock().note_member_met(now);
-        }
         for peer in self.abandoned {
-            // A later incarnation of the peer may have left during a partition.
-            let has_left = self.left.contains(peer.name()) || sets.has_left(peer.name());
-            sets.abandon_buffer(&peer, has_left, now);
+            sets.streams.end_stream_to(&peer, now);
         }
         for incarnation_id in self.gone {
             sets.context.members.forget(&incarnation_id);
-            sets.note_ended(incarnation_id, now);
-        }
-        for name in self.left {
-            sets.transport.forget_member(&name);
+            sets.origins.note_ended(incarnation_id);
+            sets.transport.note_identity_file_outdated();
         }
         if let Some(former) = self.restarted {
             sets.streams.inherit_own(&former, now);
@@ -603,10 +581,11 @@ impl SetReplication {
     fn handle_gone(
         &self,
         incarnation_id: &IncarnationId,
-        peers: &Peers,
+        context: &ClusterContext,
         confirmed: &mut Vec<Receipt>,
         now: Instant,
     ) -> Option<Arc<Peer>> {
+        let peers = &context.peers;
         peers.release_index(incarnation_id);
         let with_name = |other: &MemberStatus| {
             other.replica.name == incarnation_id.name
@@ -615,7 +594,8 @@ impl SetReplication {
         };
         // This node's own entry among the peers stays: it may hold publishes for the sessions of earlier incarnations.
         let is_kept = incarnation_id.name == self.node.me().name;
-        let has_rejoined = self.node.has_left(incarnation_id) && self.unseen.has_later(incarnation_id);
+        let has_rejoined = self.node.has_left(incarnation_id)
+            && context.roster().last_start(&incarnation_id.name).as_ref() > Some(incarnation_id);
         let others: Vec<_> = self.node.members(now).into_iter().filter(with_name).collect();
         if is_kept || has_rejoined || !others.is_empty() {
             // End a relayed path that still leads to the ended incarnation, or publishers would wait for it.

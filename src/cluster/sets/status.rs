@@ -12,7 +12,6 @@ use super::ReplicatedSets;
 use super::interest::{ROUTES_SET, SITE_LOCAL_ROUTES_SET, shared_route_member_count};
 use crate::machine::clock;
 use crate::router::PeerIndex;
-use crate::thin::CollectBTree;
 
 /// The cluster as this node sees it at one moment.
 #[derive(Clone, Debug)]
@@ -91,15 +90,6 @@ impl ReplicatedSets {
             stamps_ahead_ms: node.stamps_ahead_ms(clock::cluster_ms()),
             counters: *node.counters(),
         }
-    }
-
-    /// Returns the names of the live members, including this node.
-    pub fn live_names(&self) -> BTreeSet<NodeName> {
-        let node = self.node();
-        node.members_in(MemberState::is_live)
-            .chain([node.me()])
-            .map(|incarnation_id| incarnation_id.name.clone())
-            .collect_set()
     }
 
     /// Returns the HTTP addresses of the members that have not left, including this node, by name. If a node has
@@ -183,35 +173,8 @@ impl ReplicatedSets {
         })
     }
 
-    /// Returns the other members of which an incarnation has announced its stop.
-    pub(crate) fn stopped_members(&self) -> Vec<NodeName> {
-        let node = self.node();
-        let stopped = node.members_in(|state| state == MemberState::Stopped).map(|start| &start.name);
-        stopped.filter(|name| **name != node.me().name).cloned().collect()
-    }
-
-    /// Returns the other members by name, each with its newest live incarnation, or `None` if it should be alive and is
-    /// not. The members that were `met` include those from before this node's start, which the sets may not know.
-    pub(crate) fn members_to_ask(
-        &self,
-        mut met: BTreeSet<NodeName>,
-    ) -> BTreeMap<NodeName, Option<IncarnationId>> {
-        let snapshot = self.status(clock::now());
-        for member in &snapshot.members {
-            met.remove(&member.replica.name);
-        }
-        let mut members: BTreeMap<NodeName, Option<IncarnationId>> =
-            met.into_iter().map(|name| (name, None)).collect_map();
-        for member in snapshot.members.iter().filter(|member| member.replica.name != snapshot.me.name) {
-            let name = member.replica.name.clone();
-            match member.state {
-                Some(MemberState::Alive | MemberState::Suspect) => {
-                    members.insert(name, Some(member.replica.clone()));
-                }
-                Some(MemberState::Stopped | MemberState::Left) => {}
-                Some(MemberState::Dead) | None => drop(members.entry(name).or_insert(None)),
-            }
-        }
-        members
+    /// Returns the last incarnation of each member that has left, the latest departure first.
+    pub(crate) fn departed(&self) -> Vec<IncarnationId> {
+        self.node().left().collect()
     }
 }

@@ -16,7 +16,6 @@ use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, L
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::membership::SharedMessageOrigin;
-use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::wire::{SharedDeliveryReport, origin_id_of};
 use crate::message::{
     DeliveryToken, DeliveryTokenOrigin, JobLeaseId, Message, PortableDeliveryToken, PublishId,
@@ -27,7 +26,6 @@ use crate::topic::SubscriptionFilter;
 /// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
 pub struct SharedMessageStore {
     pub(super) context: Arc<ClusterContext>,
-    sets: Arc<ReplicatedSets>,
     /// Only the locks of blocks and of the store's changes are taken while this is held.
     table: Mutex<SharedMessageTable>,
     /// The bytes of the copies of unacknowledged messages. Like `waiting`, it mirrors the table, so that a publish
@@ -61,7 +59,7 @@ pub struct SharedMessageKeepResult {
 }
 
 impl SharedMessageStore {
-    pub(crate) fn new(context: Arc<ClusterContext>, sets: Arc<ReplicatedSets>) -> SharedMessageStore {
+    pub(crate) fn new(context: Arc<ClusterContext>) -> SharedMessageStore {
         let waiting =
             NamedBacklogs::new(context.blocks().clone(), context.config.incarnation_id.incarnation.0);
         let table = Mutex::new(SharedMessageTable {
@@ -69,14 +67,7 @@ impl SharedMessageStore {
             waiting,
             due: BTreeSet::new(),
         });
-        SharedMessageStore {
-            context,
-            sets,
-            table,
-            held_bytes: 0.into(),
-            waiting: 0.into(),
-            wake: Notify::new(),
-        }
+        SharedMessageStore { context, table, held_bytes: 0.into(), waiting: 0.into(), wake: Notify::new() }
     }
 
     /// Keeps a copy of a message that `holder` gets for one of its members, or adds it to its group's backlog.
@@ -304,7 +295,7 @@ impl SharedMessageStore {
     pub fn origins_that_redeliver(&self, holder: &IncarnationId) -> Vec<u64> {
         let mut origins = self.context.reachable();
         origins.push(self.context.me());
-        origins.retain(|origin| !self.context.is_far(&origin.name) && self.sets.is_gone(holder));
+        origins.retain(|origin| !self.context.is_far(&origin.name) && !self.context.is_running(holder));
         origins.iter().map(origin_id_of).collect()
     }
 
@@ -325,7 +316,7 @@ impl SharedMessageStore {
                     table.held.get_mut(copy).into_iter().for_each(|kept| kept.entry.on_disk = None);
                 }
             });
-            let kept = match self.sets.is_gone(&holder) {
+            let kept = match !self.context.is_running(&holder) {
                 true => {
                     let held = self.change(|table| table.held.take_held(&holder));
                     if let Some(peer) = self.context.peers.find(&holder.name) {

@@ -44,8 +44,10 @@ impl ClusterTransport {
     pub async fn determine_downtime(&self, has_replica: bool) -> Downtime {
         let (config, time, mut starts) = (&self.context.config, &self.context.clock, Vec::new());
         let last_ms = Some(config.last_run.time_ms).filter(|it| *it > 0).unwrap_or_else(clock::cluster_ms);
-        let (has_members, gap) =
-            (!config.known.is_empty(), clock::cluster_ms().checked_sub(last_ms).map(Duration::from_millis));
+        let (has_members, gap) = (
+            !config.remembered.peers.is_empty(),
+            clock::cluster_ms().checked_sub(last_ms).map(Duration::from_millis),
+        );
         if has_members && gap.is_none_or(|gap| gap > CLOCK_CHECK_AFTER_DOWNTIME) {
             starts = self
                 .sync_time_with_members(last_ms, gap.is_none_or(|gap| gap > CLOCK_VOTE_AFTER_DOWNTIME))
@@ -82,7 +84,7 @@ impl ClusterTransport {
     /// Reads the clocks of members, preferring this site, and sets the cluster's time. Returns the start times of this
     /// site's members that have answered, in milliseconds since 1970.
     async fn sync_time_with_members(&self, last_ms: u64, is_long: bool) -> Vec<u64> {
-        let (time, known, began) = (&self.context.clock, &self.context.config.known, clock::now());
+        let (time, known, began) = (&self.context.clock, &self.context.config.remembered.peers, clock::now());
         let mut members: Vec<_> = known.iter().map(|it| (self.context.is_far(&it.name), it)).collect();
         members.small_code_sort_by_key(|(is_far, member)| (*is_far, Reverse(member.last_seen_ms)));
         let needs_witness = is_long && members.iter().any(|(is_far, _)| !is_far);

@@ -140,7 +140,7 @@ impl ClusterTransport {
         let has_synced = self.has_synced(node, rights, now);
         // Only a new node lacks the cluster's users until it has synced. A former member has them on disk.
         self.context.host.set_awaits_access_data(
-            !has_synced && self.context.config.known.is_empty() && !self.context.config.was_last,
+            !has_synced && self.context.config.remembered.peers.is_empty() && !self.context.config.was_last,
         );
         if has_synced {
             self.life.was_synced.store(true, Ordering::Relaxed);
@@ -155,7 +155,7 @@ impl ClusterTransport {
     fn has_synced(&self, node: &Node, rights: SetId, now: Instant) -> bool {
         let Some(first) = self.context.connections().map(|link| link.started).min() else {
             // A node that is alone in its site does not wait long for a WAN link.
-            let known = &self.context.config.known;
+            let known = &self.context.config.remembered.peers;
             let is_only = !known.is_empty() && known.iter().all(|it| self.context.is_far(&it.name));
             return if is_only {
                 now > *self.life.began.get_or_init(|| now) + STARTUP_MEMBER_LINKS_TIMEOUT
@@ -282,15 +282,15 @@ impl ClusterTransport {
         let knows_none = || {
             self.link_count.load(Ordering::Relaxed) == 0
                 && self.context.peers.all().is_empty()
-                && self.recent_members(crate::machine::clock::now()).is_empty()
+                && self.context.roster().recent(crate::machine::clock::now()).is_empty()
         };
         !self.context.config.seeds.is_empty() && !self.dialer.is_alone() && knows_none() && !self.is_last()
     }
 
     /// Returns whether all other members that the node has met have left, or were forgotten.
     pub fn is_last(&self) -> bool {
-        let known = self.known_peers.lock();
-        known.addresses().next().is_none() && (known.has_removed() || self.context.config.was_last)
+        let roster = self.context.roster();
+        roster.addresses().next().is_none() && (roster.has_seen_departure() || self.context.config.was_last)
     }
 
     /// Warns if the node has found none of its seeds. It would otherwise seem to be fine.

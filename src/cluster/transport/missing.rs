@@ -1,6 +1,5 @@
 //! Remembers where members have answered, and lists those that this node has to look for.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
@@ -10,7 +9,6 @@ use super::ClusterTransport;
 use crate::cluster::network::link::LinkHello;
 use crate::cluster::wire::MEMBER_NAT_ADDRESSES_KEY;
 use crate::store::MemberDiscoveryHints;
-use crate::thin::CollectBTree;
 
 /// The time after which two nodes behind NAT are assumed to have tried each other's public addresses.
 const NAT_TRAVERSAL_TIMEOUT: Duration = Duration::from_secs(15);
@@ -19,7 +17,7 @@ impl ClusterTransport {
     /// Notes a complete handshake with a member, even if another link to it is preferred.
     pub(crate) fn note_handshake(&self, hello: &LinkHello, remote: SocketAddr, dialled: bool) {
         let name = &hello.incarnation_id.name;
-        self.known_peers.lock().note_link(name, dialled.then_some(remote));
+        self.context.update_roster(|it| it.handle_link(name, dialled.then_some(remote)));
         self.refusal_log.forget(&remote.ip().to_string());
         let mut book = self.locator.book();
         if book.outer.handle_link(name, &hello.listens_at, remote, dialled) {
@@ -32,28 +30,7 @@ impl ClusterTransport {
     /// Returns what is remembered of a member: its other addresses, whether it was ever linked, and whether it is
     /// diskless.
     pub fn hints_of(&self, name: &NodeName) -> MemberDiscoveryHints {
-        self.known_peers.lock().hints(name).cloned().unwrap_or_default()
-    }
-
-    /// Returns the remembered addresses and flags of all members, to be saved for the next start.
-    pub fn member_hints(&self) -> BTreeMap<NodeName, MemberDiscoveryHints> {
-        let known = self.known_peers.lock();
-        known
-            .addresses()
-            .filter_map(|(name, _)| Some((name.clone(), known.hints(name)?.clone())))
-            .collect_map()
-    }
-
-    /// Returns the members with a data directory. They stay members however long they are missing.
-    pub(crate) fn persistent_members(&self) -> BTreeSet<NodeName> {
-        let known = self.known_peers.lock();
-        let names = known.addresses().map(|(name, _)| name);
-        names.filter(|name| known.hints(name).is_some_and(|it| !it.is_diskless)).cloned().collect_set()
-    }
-
-    /// Returns the members that were met within this time.
-    pub(crate) fn members_met_within(&self, time: Duration, now: Instant) -> Vec<NodeName> {
-        self.known_peers.lock().met_within(time, now).cloned().collect()
+        self.context.roster().hints(name).cloned().unwrap_or_default()
     }
 
     /// Returns whether a member is unreachable, and this node has to try its known addresses. A member of another site
@@ -71,13 +48,9 @@ impl ClusterTransport {
 
     /// Returns all addresses of the members that this node has to look for.
     pub(crate) fn missing_member_addresses(&self) -> Vec<(NodeName, String)> {
-        let names = Vec::from_iter(self.known_peers.lock().addresses().map(|(name, _)| name.clone()));
-        let mut sought = Vec::new();
-        for name in names.iter().filter(|name| self.should_search_for_member(name)) {
-            sought
-                .extend(self.known_peers.lock().addresses_of(name).into_iter().map(|it| (name.clone(), it)));
-        }
-        sought
+        let roster = self.context.roster();
+        let sought = roster.addresses().map(|(name, _)| name).filter(|it| self.should_search_for_member(it));
+        sought.flat_map(|name| roster.addresses_of(name).into_iter().map(|it| (name.clone(), it))).collect()
     }
 
     /// Returns whether a member is known to be behind NAT.

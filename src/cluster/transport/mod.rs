@@ -20,7 +20,6 @@ mod probes;
 mod refusal_log;
 mod secrets;
 
-use std::collections::BTreeSet;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
@@ -28,11 +27,10 @@ use std::time::Instant;
 use parking_lot::{Mutex, RwLock};
 use rumormq_gossip::chitchat::{GossipCounters, Membership};
 use rumormq_gossip::seal::ClusterKeys;
-use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_gossip::{MemberState, NodeName};
 use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::membership::KnownPeers;
 use crate::cluster::network::addresses::MDNS_SEED;
 use crate::cluster::network::dialer::NodeDialer;
 use crate::cluster::network::link::LinkTls;
@@ -65,9 +63,6 @@ pub struct ClusterTransport {
     pub locator: NodeAddressTracker,
     life: TransportLifecycle,
     membership: RwLock<Option<Membership>>,
-    /// The members that this node has met. Only the locks of their sites and announcements are taken while this is
-    /// held.
-    known_peers: Mutex<KnownPeers>,
     identity_changed: Notify,
     topology_due: Arc<Notify>,
     /// The keys and values that this node publishes to all sites. No other lock is taken while this is held.
@@ -91,20 +86,13 @@ impl ClusterTransport {
         tls: Option<Arc<LinkTls>>,
     ) -> ClusterTransport {
         let config = &context.config;
-        let known_peers = KnownPeers::new(
-            config.known.clone(),
-            config.hints.clone(),
-            config.gossip.tombstone_ttl,
-            clock::now(),
-        );
         ClusterTransport {
             locator: NodeAddressTracker::new(context.clone()),
             life: TransportLifecycle::default(),
             membership: RwLock::default(),
             announced: Mutex::default(),
             quic: OnceLock::new(),
-            dialer: NodeDialer::new(&seeds(&context, &config.seeds, known_peers.addresses())),
-            known_peers: Mutex::new(known_peers),
+            dialer: NodeDialer::new(&seeds(&context, &config.seeds, context.roster().addresses())),
             identity_changed: Notify::new(),
             topology_due: Arc::default(),
             demand: DirectLinkDemand::default(),
@@ -119,7 +107,7 @@ impl ClusterTransport {
 
     /// Returns the members that this node has met, for its next start.
     pub fn known_peers(&self) -> Vec<KnownPeer> {
-        let mut known = self.known_peers.lock().all();
+        let mut known = self.context.roster().peers();
         for member in known.iter_mut().filter(|_| self.context.has_sites()) {
             member.site =
                 Some(self.context.site_of(&member.name).to_string()).filter(|site| site != DEFAULT_SITE);
@@ -138,16 +126,6 @@ impl ClusterTransport {
         self.identity_changed.notify_one();
     }
 
-    /// Returns the members that were met within `forget_after`. A member from before a restart counts as met at the
-    /// start.
-    pub(super) fn recent_members(&self, now: Instant) -> BTreeSet<NodeName> {
-        self.known_peers
-            .lock()
-            .met_within(self.context.config.gossip.forget_after, now)
-            .cloned()
-            .collect_set()
-    }
-
     /// Returns the addresses to try when no live node is known: those that the operator has given, and those of the
     /// members of this site that this node has met.
     fn seeds(&self) -> Vec<String> {
@@ -164,8 +142,7 @@ impl ClusterTransport {
     }
 
     fn seeds_with_known_peers(&self, given: &[String]) -> Vec<String> {
-        let known = self.known_peers.lock();
-        seeds(&self.context, given, known.addresses())
+        seeds(&self.context, given, self.context.roster().addresses())
     }
 
     /// Returns whether this node may have other nodes in its site.
@@ -175,53 +152,20 @@ impl ClusterTransport {
 
     /// Remembers a member that another node has told of, unless this node has recently met that member itself.
     pub(super) fn note_member(&self, member: &KnownPeer, now: Instant) {
-        if !self.recent_members(now).contains(&member.name) {
+        if !self.context.roster().recent(now).contains(&member.name) {
             self.context.peers.note_site_if_new(&member.name, self.context.site().other(member).as_ref());
-            self.known_peers.lock().note(&member.name, &member.address, now, member.last_seen_ms);
+            self.context.update_roster(|it| {
+                it.handle_contact(&member.name, &member.address, now, member.last_seen_ms)
+            });
             self.context.changes.note();
             self.identity_changed.notify_one();
         }
     }
 
-    /// Notes that a member has joined again, in case it had left.
-    pub(super) fn readmit_member(&self, name: &NodeName) {
-        self.known_peers.lock().readmit(name);
-    }
-
-    /// Returns whether a member has left or is forgotten, also if the replicated sets have never had it.
-    pub(super) fn has_forgotten(&self, name: &NodeName) -> bool {
-        self.known_peers.lock().is_removed(name)
-    }
-
-    /// Remembers members that are down or unreachable and that this node has never met, so that its next incarnation
-    /// waits for them too.
-    pub(super) fn remember_absent_members(&self, absent: &[&IncarnationId], now: Instant) {
-        let addresses = self.context.members.look_up(absent.iter().copied());
-        let mut known_peers = self.known_peers.lock();
-        for (incarnation_id, (addresses, _)) in
-            absent.iter().zip(addresses).filter_map(|(it, known)| Some((it, known?)))
-        {
-            if !known_peers.contains(&incarnation_id.name) {
-                known_peers.note(&incarnation_id.name, &addresses.cluster, now, clock::cluster_ms());
-                known_peers.note_announced(
-                    &incarnation_id.name,
-                    Vec::new(),
-                    self.context.members.published_by(incarnation_id).is_diskless,
-                );
-                self.identity_changed.notify_one();
-            }
-        }
-    }
-
-    /// Renews the time at which a down or unreachable member was last met, so that the member is not forgotten yet.
-    pub(super) fn postpone_forgetting(&self, name: &NodeName, now: Instant) {
-        self.known_peers.lock().renew(name, now, clock::cluster_ms());
-    }
-
     /// Updates the remembered addresses and last-seen times of the present members, and expires old entries.
     pub(super) fn refresh_present_members(&self, now: Instant) {
         let present = self.context.members.present(|incarnation_id| self.context.has_way_to(incarnation_id));
-        let present = Vec::from_iter(present.into_iter().map(|(it, advertised, is_diskless)| {
+        let mut present = Vec::from_iter(present.into_iter().map(|(it, advertised, is_diskless)| {
             let address = self.locator.to_saved_address(
                 &it,
                 advertised,
@@ -230,16 +174,25 @@ impl ClusterTransport {
             let further = self.locator.book().candidates(&it.name, None);
             (it.name, address, further, is_diskless)
         }));
-        let me = &self.context.config.incarnation_id.name;
-        let mut known_peers = self.known_peers.lock();
-        let mut changed = known_peers.expire(now);
-        for (name, address, further, is_diskless) in present.into_iter().filter(|(name, ..)| name != me) {
-            changed |= known_peers.note(&name, &address, now, clock::cluster_ms());
-            known_peers.note_announced(&name, further, is_diskless);
-        }
-        let mut names: BTreeSet<NodeName> =
-            known_peers.addresses().map(|(name, _)| name.clone()).collect_set();
-        drop(known_peers);
+        // The next start waits for the members that are down, too, even if this one has never met them.
+        let (me, roster) = (self.context.name_of_node(), self.context.roster());
+        let is_down = |state| matches!(state, Some(MemberState::Dead | MemberState::Stopped));
+        let unmet = roster.starts().filter(|(it, state)| is_down(*state) && roster.hints(&it.name).is_none());
+        present.extend(unmet.filter_map(|(it, _)| {
+            let known = self.context.members.published_by(it);
+            (!known.addresses.cluster.is_empty())
+                .then(|| (it.name.clone(), known.addresses.cluster, Vec::new(), known.is_diskless))
+        }));
+        drop(roster);
+        let changed = self.context.update_roster(|roster| {
+            let mut changed = roster.handle_expiry(now);
+            for (name, address, further, is_diskless) in present {
+                changed |= roster.handle_contact(&name, &address, now, clock::cluster_ms());
+                roster.handle_announced(&name, further, is_diskless);
+            }
+            changed
+        });
+        let mut names = self.context.roster().addresses().map(|(name, _)| name.clone()).collect_set();
         if changed {
             self.context.changes.note();
             self.identity_changed.notify_one();
@@ -273,14 +226,6 @@ impl ClusterTransport {
     /// Calls `read` with the counters of the membership. Returns `None` if it does not run.
     pub fn with_gossip_counters<R>(&self, read: impl FnOnce(&GossipCounters) -> R) -> Option<R> {
         self.membership.read().as_ref().map(|membership| read(membership.counters()))
-    }
-
-    /// Forgets a member that has left for good.
-    pub(super) fn forget_member(&self, name: &NodeName) {
-        if self.known_peers.lock().remove(name) {
-            self.context.changes.note();
-            self.identity_changed.notify_one();
-        }
     }
 }
 

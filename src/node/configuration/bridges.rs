@@ -143,7 +143,7 @@ impl BridgePlacement {
     ) -> bool {
         let Some(home) = self.session_node_of(placed, bridge, in_force) else { return false };
         let context = &self.cluster.context;
-        let (me, live) = (context.name_of_node(), self.cluster.sets.live_names());
+        let (me, live) = (context.name_of_node(), self.cluster.context.roster().live_names());
         if home == *me || live.contains(&home) || context.is_far(&home) {
             placed.orphaned.remove(bridge);
             return home == *me;

@@ -65,7 +65,7 @@ pub(super) fn diagnose(broker: &Broker, cluster: &Cluster, id: &str, topic: Opti
         kind,
         reason: reason.into(),
     };
-    let is_away = |owner: &_| owner != node && !cluster.sets.live_names().contains(owner);
+    let is_away = |owner: &_| owner != node && !cluster.context.roster().live_names().contains(owner);
     let mut view = DiagnosisView {
         client: find(broker, node.as_str(), id),
         away: cluster.sets.session_node(id).filter(is_away).map(|owner| owner.to_string()),

@@ -131,7 +131,8 @@ impl Inspection for ConsoleInspector {
 
     fn is_claimed(&self, id: &str) -> bool {
         let sets = &self.node.cluster.sets;
-        sets.session_node(id).is_some_and(|owner| sets.live_names().contains(&owner))
+        sets.session_node(id)
+            .is_some_and(|owner| self.node.cluster.context.roster().live_names().contains(&owner))
     }
 
     fn lasting_clients(&self) -> Vec<String> {

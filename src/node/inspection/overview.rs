@@ -17,7 +17,7 @@ use crate::admin::view::{
 };
 use crate::cluster::transport::LinkConfigConflict;
 use crate::machine::{self, clock, spawn, spawn_blocking};
-use crate::node::members::{convergence, sites, state_of, topology};
+use crate::node::members::{convergence, outside_state, sites, state_of, topology};
 use crate::node::requests::GetReport;
 use crate::sensitive::{RedactionAudience, Sensitive};
 use crate::thin::{CollectBTree, SmallCodeSort};
@@ -278,8 +278,9 @@ impl ConsoleInspector {
 
     fn assemble_overview(&self, audience: RedactionAudience) -> OverviewView {
         let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
-        let mut states: BTreeMap<NodeName, MemberState> =
-            cluster.sets.missing_members().into_iter().map(|name| (name, MemberState::Dead)).collect_map();
+        let roster = cluster.context.roster();
+        let mut states =
+            roster.outside_sets().map(|name| (name.clone(), outside_state(&roster, name))).collect_map();
         // The members are sorted by incarnation. A live one counts, or else the last.
         for member in cluster.sets.status(clock::now()).members {
             let state = states.entry(member.replica.name.clone()).or_insert(MemberState::Dead);
@@ -336,7 +337,7 @@ impl ConsoleInspector {
             &self.node.broker.tables.revisions(),
             &in_force.common.literal_secrets(),
             &cluster.nodes_partitioned_within_site(),
-            &cluster.sets.members_on_previous_release(),
+            &cluster.context.members_on_previous_release(),
         );
         findings::add_edge_findings(&mut view.findings, &self.node.broker.tables.edges());
         view.summary = findings::summary(&view);

@@ -73,7 +73,7 @@ pub(in crate::node) async fn enrol(config: &mut Config) -> Result<EnrolmentOutco
         found.make_cluster(config).await?;
     }
     found.membership.iter().for_each(|stored| config.adopt_stored_names(stored));
-    let needs_seed = has_joined || found.identity.is_none_or(|it| it.peers.is_empty() && !it.is_last);
+    let needs_seed = has_joined || found.identity.is_none_or(|it| it.members.peers.is_empty() && !it.is_last);
     Ok(EnrolmentOutcome {
         cookies: found.cookies.filter(|_| config.cookies.is_empty()),
         seed: found.membership.and_then(|it| it.seed).filter(|_| needs_seed),
@@ -100,7 +100,7 @@ impl EnrolmentFiles {
 
     async fn make_cluster(&mut self, config: &Config) -> Result<(), StartError> {
         let needs_cookie = config.cookies.is_empty() && self.cookies.is_none();
-        let has_peers = self.identity.as_ref().is_some_and(|it| !it.peers.is_empty());
+        let has_peers = self.identity.as_ref().is_some_and(|it| !it.members.peers.is_empty());
         if needs_cookie && (has_peers || !config.new_cluster) {
             let reason = "it belongs to a cluster whose cookie it does not have: give --cookie-file, or --invite-file with an \
                           invitation of that cluster; a new cluster needs an empty directory";

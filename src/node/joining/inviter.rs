@@ -138,7 +138,7 @@ impl Inviter {
 
     /// Returns the addresses of this node, and one of each member as far as there is room. Live members come first.
     fn addresses(&self) -> Vec<String> {
-        let (transport, live) = (&self.cluster.transport, self.cluster.sets.live_names());
+        let (transport, live) = (&self.cluster.transport, self.cluster.context.roster().live_names());
         let mut addresses = vec![transport.locator.advertised().cluster];
         let own = transport.locator.book().own().to_vec();
         let mut peers = transport.known_peers();
@@ -191,7 +191,7 @@ impl Inviter {
     fn refuse_if_possibly_revoked(&self, id: &str, silent: &[NodeName]) -> Result<(), JoinRefusal> {
         let may_have_revoked = |it: &&NodeName| {
             self.broker.tables.may_know_invitation(it.as_str(), id)
-                && !self.cluster.sets.has_seen_end_of(it, clock::now())
+                && !self.cluster.context.has_seen_end_of(it, clock::now())
         };
         let Some(member) = silent.iter().find(may_have_revoked) else { return Ok(()) };
         tracing::warn!(id, %member, "an invitation is not honoured, because a member that is down or unreachable may have revoked it: bring that member back, or make a new invitation");

@@ -34,7 +34,7 @@ impl CookieRotationCoordinator {
         let _running = self.running.try_lock().map_err(|_| "the cookie is being changed already")?;
         let (able, mut unable) =
             self.request_step_from_nodes(&CookieRotationStep::Check, &[], |_| true).await;
-        let live = self.cluster.sets.live_names();
+        let live = self.cluster.context.roster().live_names();
         unable.retain(|node, _| live.iter().any(|it| it.as_str() == node));
         if unable.contains_key(&self.local_node_name()) || !unable.is_empty() && !force {
             return Err(format!(

@@ -8,6 +8,7 @@ pub(super) mod topology;
 use rumormq_gossip::{LinkState, MemberState as State, MemberStatus};
 
 use crate::admin::view::{LinkKind, MemberState};
+use crate::cluster::membership::{Roster, Standing};
 
 /// Returns how a member is reached, and through which node.
 pub(super) fn link_kind_and_relay(status: &MemberStatus) -> (LinkKind, Option<String>) {
@@ -16,6 +17,11 @@ pub(super) fn link_kind_and_relay(status: &MemberStatus) -> (LinkKind, Option<St
         LinkState::Relayed(via) => (LinkKind::Relayed, Some(via.name.to_string())),
         LinkState::None => (LinkKind::None, None),
     }
+}
+
+/// Returns the state of a member that is not in the replicated sets.
+pub(super) fn outside_state(roster: &Roster, name: &rumormq_gossip::NodeName) -> MemberState {
+    if roster.standing(name) == Some(Standing::Stopped) { MemberState::Stopped } else { MemberState::Dead }
 }
 
 /// Returns the state of a member.

@@ -63,7 +63,7 @@ pub(in crate::node) async fn fetch_member_metrics(
 pub(in crate::node) fn targets(cluster: &Cluster) -> Vec<TargetGroup> {
     let (me, advertised) = (cluster.context.name_of_node(), cluster.transport.locator.advertised());
     let mut members = cluster.sets.http_addresses();
-    members.extend(cluster.sets.missing_members().into_iter().map(|name| (name, None)));
+    members.extend(cluster.context.roster().outside_sets().map(|name| (name.clone(), None)));
     let hosts = cluster.transport.known_peers().into_iter().map(|it| (it.name, it.address)).collect_map();
     // An address is its own if no other machine can have it. This must not depend on whether the member is alive.
     let is_own = |name: &NodeName, address: &str| match is_loopback(address) {

@@ -3,11 +3,14 @@
 use rumormq_gossip::{LinkState, MemberState, MemberStatus};
 
 use super::page::MetricsPage;
+use crate::cluster::membership::{Roster, Standing};
 use crate::cluster::{Cluster, ClusterStatus, state_label};
 
 impl MetricsPage {
     /// Adds the metrics of the members. `unheard` more of them are not in the replicated sets.
-    pub fn members(&mut self, snapshot: &ClusterStatus, unheard: usize) {
+    pub fn members(&mut self, snapshot: &ClusterStatus, roster: &Roster) {
+        let has_stopped = |name: &&_| roster.standing(name) == Some(Standing::Stopped);
+        let stopped = roster.outside_sets().filter(has_stopped).count();
         let states = [
             MemberState::Alive,
             MemberState::Suspect,
@@ -24,7 +27,8 @@ impl MetricsPage {
                 let count = others
                     + match state {
                         MemberState::Alive => 1,
-                        MemberState::Dead => unheard,
+                        MemberState::Dead => roster.outside_sets().count() - stopped,
+                        MemberState::Stopped => stopped,
                         _ => 0,
                     };
                 (vec![state_label(Some(state))], count as f64)

@@ -47,7 +47,7 @@ pub(super) fn render_prometheus_metrics(
     let now = clock::now();
     let snapshot = cluster.sets.status(now);
     page.add_convergence_metrics(&snapshot);
-    page.members(&snapshot, cluster.sets.missing_members().len());
+    page.members(&snapshot, &cluster.context.roster());
     let (convergence, paths) = (cluster.sets.convergence(), paths(cluster, &snapshot));
     page.cluster_state(&convergence);
     page.member_reach(&cluster.context, &convergence, &paths);

@@ -26,12 +26,9 @@ fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms()
     let start = StoredIdentity {
         node,
         incarnation: Incarnation(1),
-        peers: Vec::new(),
+        members: Default::default(),
         founded_ms: None,
         is_last: false,
-        departed: Vec::new(),
-        last_starts: Vec::new(),
-        hints: Default::default(),
         has_left: false,
         last_run: Default::default(),
     };

@@ -86,7 +86,7 @@ fn identity_a_whole_cluster_restarts_without_seeds() {
     for node in &nodes {
         let name = node.name().split('@').next().expect("a name");
         let known: Vec<String> =
-            identity(&disk.of(name)).peers.iter().map(|peer| peer.name.to_string()).collect();
+            identity(&disk.of(name)).members.peers.iter().map(|peer| peer.name.to_string()).collect();
         let expected: Vec<&str> =
             nodes.iter().map(Process::name).filter(|other| *other != node.name()).collect();
         assert_eq!(known, expected, "of {name}");

@@ -63,7 +63,7 @@ fn a_leave_is_known_everywhere_at_once_and_takes_nothing_along_that_is_everybody
     }
     // It knows no other nodes, and they do not know it. If it is started again, it is a new node.
     let written = identity(&disk.of("n3"));
-    assert_eq!(written.peers, []);
+    assert_eq!(written.members.peers, []);
     // The others still call its old address, as they do for any machine that may come back.
     leaving.restart_with(|launch| launch.without_seeds().cluster_addr(free_address()));
     assert_eq!(names(&leaving), ["n3@127.0.0.1"]);
