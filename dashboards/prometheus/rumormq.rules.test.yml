@@ -21,6 +21,7 @@ tests:
       - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="offline"}', values: "0+9x80"}
       - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="queue_full"}', values: "3x80"}
       - {series: 'rumormq_unseen_losses{cluster="c", node="n1@h"}', values: "0x80"}
+      - {series: 'rumormq_unknown_losses{cluster="c", node="n1@h"}', values: "0x80"}
       - {series: 'rumormq_backlog_bytes{cluster="c", node="n1@h", place="disk"}', values: "80x80"}
       - {series: 'rumormq_backlog_budget_bytes{cluster="c", node="n1@h", place="disk"}', values: "100x80"}
       - {series: 'rumormq_gossip_restarts_total{cluster="c", node="n1@h"}', values: "0x80"}
@@ -33,6 +34,7 @@ tests:
       - {eval_time: 20m, alertname: RumorMQDiverged}
       - {eval_time: 20m, alertname: RumorMQForwardsLost}
       - {eval_time: 20m, alertname: RumorMQMessagesLost}
+      - {eval_time: 20m, alertname: RumorMQLossUnknown}
       - {eval_time: 20m, alertname: RumorMQBacklogsLarge}
       - {eval_time: 20m, alertname: RumorMQMessagesDropped}
       - {eval_time: 20m, alertname: RumorMQGossipRestarted}
@@ -75,6 +77,8 @@ tests:
       - {series: 'rumormq_forward_dropped_total{cluster="c", node="n1@h", peer="n2@h", reason="overflow"}', values: "0x10 100x30"}
       - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="queue_full"}', values: "0+3x40"}
       - {series: 'rumormq_unseen_losses{cluster="c", node="n1@h"}', values: "0x10 5x30"}
+      - {series: 'rumormq_unknown_losses{cluster="c", node="n1@h"}', values: "0x10 1x30"}
+      - {series: 'rumormq_unknown_losses{cluster="c", node="n2@h"}', values: "0x10 1x30"}
       - {series: 'rumormq_backlog_bytes{cluster="c", node="n1@h", place="disk"}', values: "81x40"}
       - {series: 'rumormq_backlog_budget_bytes{cluster="c", node="n1@h", place="disk"}', values: "100x80"}
       - {series: 'rumormq_gossip_restarts_total{cluster="c", node="n1@h"}', values: "0x10 1x30"}
@@ -136,6 +140,14 @@ tests:
             exp_annotations:
               summary: "n1@h has lost acknowledged messages"
               description: Its log names the receivers and the cause. `rumormq backlogs --seen` clears this alert.
+              runbook: "docs/guides/troubleshooting.md#a-loss-is-reported"
+      - eval_time: 4m
+        alertname: RumorMQLossUnknown
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c}
+            exp_annotations:
+              summary: "A node has ended out of sight, and may have had messages that no other node has"
+              description: "`rumormq status` names the node and the time. `rumormq backlogs --seen` clears this alert."
               runbook: "docs/guides/troubleshooting.md#a-loss-is-reported"
       - eval_time: 4m
         alertname: RumorMQBacklogsLarge

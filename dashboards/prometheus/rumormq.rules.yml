@@ -163,6 +163,16 @@ groups:
           description: Its log names the receivers and the cause. `rumormq backlogs --seen` clears this alert.
           runbook: "docs/guides/troubleshooting.md#a-loss-is-reported"
 
+      # Every node shows the same notices.
+      - alert: RumorMQLossUnknown
+        expr: max by (cluster) (rumormq_unknown_losses) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A node has ended out of sight, and may have had messages that no other node has"
+          description: "`rumormq status` names the node and the time. `rumormq backlogs --seen` clears this alert."
+          runbook: "docs/guides/troubleshooting.md#a-loss-is-reported"
+
       - alert: RumorMQBacklogsLarge
         expr: rumormq_backlog_bytes / rumormq_backlog_budget_bytes > 0.8
         labels:

@@ -55,7 +55,7 @@ use super::view::{
 use super::view::{EditRequest, SinkTestView, TableEdit, TablesView};
 use super::view::{ForgetRequest, ForgottenView};
 use super::view::{
-    InvitationRequest, InvitationsView, NewInvitationView, RevokedInvitationView, RotateCookieRequest,
+    InvitationList, InvitationTerms, NewInvitationView, RevokedInvitationView, RotateCookieRequest,
     RotatedCookieView,
 };
 use super::view::{PurgedQueueView, QueueActedView, QueueRequest, QueueStatesView};
@@ -277,10 +277,10 @@ fn endpoints() -> Vec<ApiEndpoint> {
             .answers::<Confirmed<RevokedEdgeView>>(OK, "It is removed on all nodes but the missing ones.")
             .refuses(NOT_FOUND, "There is no such edge."),
         ApiEndpoint::get("/api/v1/invitations", "invitations", "The invitations for new nodes, without their secrets.", invitations::list)
-            .answers::<InvitationsView>(OK, "All of them.")
+            .answers::<InvitationList>(OK, "All of them.")
             .refuses(NOT_FOUND, "The node has no such function."),
         ApiEndpoint::post("/api/v1/invitations", "invite", "Makes an invitation with which new nodes join.", invitations::invite)
-            .body::<InvitationRequest>()
+            .body::<InvitationTerms>()
             .answers::<Confirmed<NewInvitationView>>(OK, "All nodes but the missing ones honour it.")
             .refuses(StatusCode::CONFLICT, "The node has no cookie, the addresses are unusable, or there are too many invitations."),
         ApiEndpoint::delete("/api/v1/invitations/{id}", "revokeInvitation", "Revokes an invitation.", invitations::revoke)

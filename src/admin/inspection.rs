@@ -116,6 +116,17 @@ pub trait Inspection: Send + Sync + 'static {
     fn invitations(&self) -> Vec<InvitationView>;
     /// Makes an invitation on all nodes.
     fn invite(self: Arc<Self>, request: InvitationRequest) -> Later<Result<NewInvitationView, String>>;
+    /// Like [`Inspection::invite`], for an invitation that is honoured even if an unreachable member may have revoked it.
+    fn invite_for_image(
+        self: Arc<Self>,
+        _request: InvitationRequest,
+    ) -> Later<Result<NewInvitationView, String>> {
+        Box::pin(async { Err("this node makes no invitations for images".to_owned()) })
+    }
+    /// Returns whether an invitation was made by [`Inspection::invite_for_image`].
+    fn is_invitation_for_image(&self, _id: &str) -> bool {
+        false
+    }
     /// Revokes an invitation on all nodes. Returns false if there is none.
     fn revoke_invitation(&self, id: &str) -> bool;
     /// Changes the cookie on all nodes that can be reached.

@@ -33,6 +33,7 @@ mod users;
 
 pub use backlogs::{
     BacklogView, BacklogsView, BudgetView, ClearedLossesView, LossView, ReceiverKind, SeenLossesView,
+    UnknownLossView,
 };
 pub use backup::{
     AccessBackup, BackupList, BackupPage, BackupRequest, Encoded, ImportedView, RestoredView, RetainedBackup,
@@ -55,6 +56,7 @@ pub use events::{EventKind, EventView, EventsView};
 pub use histories::{
     GapView, HistoriesView, PurgedHistoryView, RecordView, RecordedHistoryView, RecordsPage,
 };
+pub(crate) use invitations::{InvitationList, InvitationTerms};
 pub use invitations::{
     InvitationRequest, InvitationState, InvitationView, InvitationsView, NewInvitationView,
     RevokedInvitationView, RotateCookieRequest, RotatedCookieView,

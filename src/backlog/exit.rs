@@ -6,6 +6,7 @@
 //! |---|---|---|
 //! | a message gets its publish identifier | trace | `publish`, `topic`, and `crc32` of the payload |
 //! | messages leave a place | debug for a loss, else trace | `exit`, `reason`, `kind`, `receiver`, `messages`, `publishes`, and for a loss `certain` |
+//! | a loss is [unknown](super::UnknownLoss) | debug | `exit`, `reason`, `kind`, `receiver`, and the key `notice` |
 //! | a state machine reaches a state | trace | `machine`, `state` |
 
 use std::fmt;
@@ -16,7 +17,7 @@ use super::{BlockStore, CountedPublishIds, LossReason};
 use crate::message::PublishId;
 use crate::topic::SubscriptionFilter;
 
-const BACKLOG_REMOVAL_LOG_TARGET: &str = "rumormq::custody";
+pub(crate) const BACKLOG_REMOVAL_LOG_TARGET: &str = "rumormq::custody";
 
 /// The reason why acknowledged messages are removed from a backlog or buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

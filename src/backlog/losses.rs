@@ -126,7 +126,11 @@ fn trailing_field_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + De
 /// Collects a node's message losses, and the loss reports of the cluster. No other lock is taken while its lock is
 /// held.
 #[derive(Debug, Default)]
-pub struct Losses(Mutex<LossLedger>);
+pub struct Losses {
+    ledger: Mutex<LossLedger>,
+    /// The losses that may or may not have happened.
+    pub unknown: super::UnknownLosses,
+}
 
 #[derive(Debug, Default)]
 struct LossLedger {
@@ -179,6 +183,11 @@ impl LossReason {
         }
     }
 
+    /// Returns whether a possible loss with the reason of this label has at most the reported number of messages.
+    pub fn is_bounded(label: &str) -> bool {
+        ![LossReason::Damage, LossReason::Grant].iter().any(|it| it.label() == label)
+    }
+
     /// Returns what an operator can do.
     pub fn advice(self) -> &'static str {
         match self {
@@ -223,7 +232,7 @@ impl Losses {
         publishes: &CountedPublishIds,
     ) {
         let (LossLedger { new, unshared, is_unsaved, .. }, messages) =
-            (&mut *self.0.lock(), publishes.count());
+            (&mut *self.ledger.lock(), publishes.count());
         let name = receiver[..receiver.floor_char_boundary(LOSS_RECEIVER_NAME_LEN_MAX)].to_owned();
         unshared.add(LossReport {
             unseen: UnclearedLosses {
@@ -253,25 +262,25 @@ impl Losses {
             receiver,
             publishes,
         };
-        std::mem::take(&mut self.0.lock().new).into_iter().map(loss).collect()
+        std::mem::take(&mut self.ledger.lock().new).into_iter().map(loss).collect()
     }
 
     /// Returns the losses that are not in the replicated set yet.
     pub fn unshared(&self) -> LossReport {
-        self.0.lock().unshared.clone()
+        self.ledger.lock().unshared.clone()
     }
 
     /// Takes the losses that are not in the replicated set yet, to write them there or because an operator has cleared
     /// them.
     pub fn take_unreplicated(&self) -> LossReport {
-        let mut ledger = self.0.lock();
+        let mut ledger = self.ledger.lock();
         ledger.is_unsaved |= ledger.unshared.unseen.messages > 0;
         std::mem::take(&mut ledger.unshared)
     }
 
     /// Adds losses that were reported by an earlier incarnation.
     pub fn inherit(&self, unseen: UnclearedLosses) {
-        let mut ledger = self.0.lock();
+        let mut ledger = self.ledger.lock();
         ledger.unshared.add(LossReport { unseen, ..LossReport::default() });
         ledger.is_unsaved = true;
     }
@@ -282,29 +291,29 @@ impl Losses {
             return;
         };
         match serde_json::from_slice(value) {
-            Ok(report) => self.0.lock().shared.insert(key.to_owned(), report),
-            Err(_) => self.0.lock().shared.remove(key),
+            Ok(report) => self.ledger.lock().shared.insert(key.to_owned(), report),
+            Err(_) => self.ledger.lock().shared.remove(key),
         };
     }
 
     /// Returns the reports of all nodes, by their keys.
     pub fn shared(&self) -> BTreeMap<String, LossReport> {
-        self.0.lock().shared.clone()
+        self.ledger.lock().shared.clone()
     }
 
     /// Notes that a node has ended with a possible loss, and whether its replica is lost, too.
     pub fn note_lost_node(&self, lacks_replica: bool) {
-        *self.0.lock().lost_node.get_or_insert_default() |= lacks_replica;
+        *self.ledger.lock().lost_node.get_or_insert_default() |= lacks_replica;
     }
 
     /// Returns `Some` if a node has ended with a possible loss since the last call: `true` if a replica was lost, too.
     pub fn take_lost_node(&self) -> Option<bool> {
-        self.0.lock().lost_node.take()
+        self.ledger.lock().lost_node.take()
     }
 
     /// Returns the sums of the [unshared](Losses::unshared) losses if they have changed since the last call.
     pub fn take_unsaved(&self) -> Option<UnclearedLosses> {
-        let mut ledger = self.0.lock();
+        let mut ledger = self.ledger.lock();
         std::mem::take(&mut ledger.is_unsaved).then_some(ledger.unshared.unseen)
     }
 }

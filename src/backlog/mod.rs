@@ -37,6 +37,7 @@ mod saved_runs;
 mod sealing;
 #[cfg(test)]
 mod tests;
+mod unknown;
 mod urgent;
 mod volume;
 
@@ -57,4 +58,5 @@ pub use retention::{FormerRetentionLimits, Retention, RetentionConfigTable};
 pub use run::{EncodedDelivery, MessageRun, MessageStub};
 pub use saved_runs::{MessageRunChanges, SavedMessageRuns};
 pub use sealing::SharedBlockBuilder;
+pub use unknown::{UnknownLoss, UnknownLosses};
 pub use volume::DiskSpace;

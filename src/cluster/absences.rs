@@ -4,10 +4,11 @@
 //! A member that still owns a persistent session is *awaited* instead, for `forward_buffer_age` in all: messages for those
 //! sessions go on waiting, and tombstones stay. Its other routes count again only when it is back.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::{IncarnationId, MemberState};
+use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::Cluster;
 use super::membership::{OverdueVerdict, Peer, Standing};
@@ -40,6 +41,18 @@ impl Cluster {
         self.forget_overdue(now);
         self.catch_all.handle_tick(now);
         self.remove_left_peers(now);
+        self.sets.replicate_loss_report(now);
+        self.replicas.withdraw_own_notices(now);
+    }
+
+    /// Returns the stopped members for which nothing waits, and on which nothing waits for other nodes.
+    pub(crate) fn idle_stopped_members(&self) -> BTreeSet<NodeName> {
+        let roster = self.context.roster();
+        let is_idle = |name: &&NodeName| {
+            let is_taken = |stop: &CleanStop| self.sets.takeover_records(name).contains_key(&stop.start);
+            roster.stop_of(name).is_some_and(|stop| !stop.has_sessions && (stop.is_empty || is_taken(stop)))
+        };
+        roster.names_in(Standing::Stopped).filter(is_idle).cloned().collect()
     }
 
     /// Notes the arriving members that answer, if this node has all routes and claims that its links have told of.

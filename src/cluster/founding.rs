@@ -1,24 +1,37 @@
 //! Tells the other nodes when this node's cluster was [founded](ClusterFoundingTime). If the node finds that it has served clients
 //! apart from an older cluster, it reports the publishes of that time as a possible loss.
 
+use std::time::{Duration, Instant};
+
 use parking_lot::Mutex;
-use rumormq_gossip::IncarnationId;
+use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::context::ClusterContext;
 use super::transport::ClusterTransport;
 use super::wire::CLUSTER_FOUNDED_AT_KEY;
 use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
-use crate::custody::{ClusterFoundingTime, MemberClusterAge};
+use crate::custody::{ClusterFoundingTime, MemberClusterAge, UnjoinedPublishes};
+use crate::machine::clock;
+
+/// How long `status` tells of a merge of two clusters.
+const MERGE_SHOWN_FOR: Duration = Duration::from_secs(3600);
 
 /// The age of this node's cluster.
 #[derive(Debug)]
 pub struct ClusterAge {
     founding: Mutex<ClusterFoundingTime>,
+    /// A member of the older cluster with which this one has last merged, and when.
+    merged: Mutex<Option<(NodeName, Instant)>>,
 }
 
 impl ClusterAge {
     pub(super) fn new(stored: Option<u64>) -> ClusterAge {
-        ClusterAge { founding: Mutex::new(ClusterFoundingTime::new(stored)) }
+        ClusterAge { founding: Mutex::new(ClusterFoundingTime::new(stored)), merged: Mutex::default() }
+    }
+
+    /// Returns a member of an older cluster with which this one has merged lately.
+    pub fn merged_with(&self, now: Instant) -> Option<NodeName> {
+        self.merged.lock().clone().filter(|(_, at)| now < *at + MERGE_SHOWN_FOR).map(|(name, _)| name)
     }
 
     /// Returns when the cluster was founded, in milliseconds since 1970, unless the node is still joining.
@@ -44,7 +57,7 @@ impl ClusterAge {
 
     /// Compares this node's founding time with those of the reachable members, and reports a possible loss if it has
     /// accepted publishes apart from an older cluster. Called periodically. `was_emptied` is `None` until the node
-    /// serves clients. If it is `Some(true)`, all publishes of earlier incarnations count as one further publish.
+    /// serves clients. If it is `Some(true)`, earlier incarnations may have accepted publishes, too.
     pub(super) fn review(
         &self,
         was_emptied: Option<bool>,
@@ -56,11 +69,21 @@ impl ClusterAge {
         let start = was_emptied.map(|_| context.config.incarnation_id.incarnation.0);
         let mut founding = self.founding.lock();
         let before = founding.founded();
-        let publishes = context.host.received_publishes() + u64::from(was_emptied == Some(true));
-        let missed = founding.handle_members(&ages, start, publishes);
+        let is_first = !founding.has_met_older();
+        let missed = founding.handle_members(&ages, start, context.host.received_publishes());
         let founded = founding.founded();
         drop(founding);
-        if let Some((count, member)) = missed {
+        if let Some(UnjoinedPublishes { count, has_earlier, member }) = missed {
+            if has_earlier || is_first && was_emptied == Some(true) {
+                context.report_unknown_loss(&context.me(), LossReason::Unjoined, before.unwrap_or(0), None);
+            }
+            // A node that was told to join has only been late. One that was not has had a cluster of its own.
+            let had_members = ages.iter().any(|age| Some(*age) == before.map(MemberClusterAge::Founded));
+            if is_first && had_members && context.config.seeds.is_empty() {
+                let with = members[member].name.clone();
+                tracing::warn!(member = %with, "this cluster has merged with an older one of the same name and cookie: if that was not intended, give each its own cookie and cluster_name");
+                *self.merged.lock() = Some((with, clock::now()));
+            }
             let receiver = BacklogReceiver::Node(members[member].name.as_str());
             context.blocks().note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Unjoined),

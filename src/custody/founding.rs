@@ -45,6 +45,17 @@ pub enum MemberClusterAge {
     Founded(u64),
 }
 
+/// The publishes that a node has accepted apart from an older cluster, and has not reported yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct UnjoinedPublishes {
+    /// The number of those of this incarnation.
+    pub count: u64,
+    /// Whether an earlier incarnation may have accepted further ones.
+    pub has_earlier: bool,
+    /// The index of a member of the older cluster.
+    pub member: usize,
+}
+
 impl ClusterFoundingTime {
     /// Returns the initial state of a node. `stored` is the cluster's founding time from the node's disk, if any.
     pub fn new(stored: Option<u64>) -> ClusterFoundingTime {
@@ -69,6 +80,11 @@ impl ClusterFoundingTime {
         matches!(self, ClusterFoundingTime::Member { late: LateClusterJoinStage::Asking, .. })
     }
 
+    /// Returns whether the node is in the middle of joining an older cluster.
+    pub fn has_met_older(&self) -> bool {
+        matches!(self, ClusterFoundingTime::Member { late, .. } if *late != LateClusterJoinStage::Unmet)
+    }
+
     /// Notes that all reachable members have answered since this node met the older cluster.
     pub fn handle_answered(&mut self) {
         if let ClusterFoundingTime::Member { late: late @ LateClusterJoinStage::Asking, .. } = self {
@@ -78,13 +94,13 @@ impl ClusterFoundingTime {
 
     /// Compares this node's founding time with those of the reachable `members`. `serves_since` is the node's start
     /// time if it accepts clients, and `publishes` counts their QoS 1 and 2 publishes. If a member's cluster is older,
-    /// returns the number of publishes that may have missed subscribers, and that member's index.
+    /// returns the publishes that may have missed subscribers.
     pub fn handle_members(
         &mut self,
         members: &[MemberClusterAge],
         serves_since: Option<u64>,
         publishes: u64,
-    ) -> Option<(u64, usize)> {
+    ) -> Option<UnjoinedPublishes> {
         let own = self.founded().unwrap_or(u64::MAX);
         let founded = |(index, member): (usize, &MemberClusterAge)| match *member {
             MemberClusterAge::Founded(founded) => Some((founded, index)),
@@ -104,7 +120,7 @@ impl ClusterFoundingTime {
                     LateClusterJoinStage::Answered => member(founded, publishes, LateClusterJoinStage::Unmet),
                     _ => member(own, publishes, LateClusterJoinStage::Asking),
                 };
-                return Some((publishes - announced + u64::from(has_earlier), index)).filter(|it| it.0 > 0);
+                return Some(UnjoinedPublishes { count: publishes - announced, has_earlier, member: index });
             }
             (ClusterFoundingTime::Joining, Some((founded, _))) => {
                 *self = member(founded, 0, LateClusterJoinStage::Unmet)
@@ -134,6 +150,10 @@ mod tests {
     use super::MemberClusterAge::*;
     use super::*;
 
+    fn missed(count: u64, member: usize) -> Option<UnjoinedPublishes> {
+        Some(UnjoinedPublishes { count, has_earlier: false, member })
+    }
+
     #[test]
     fn a_node_that_joins_before_it_serves_takes_the_time_of_its_cluster_whatever_its_clock_says() {
         let mut founding = ClusterFoundingTime::new(None);
@@ -148,13 +168,13 @@ mod tests {
         let mut founding = ClusterFoundingTime::new(None);
         assert_eq!(founding.handle_members(&[Joining(80)], Some(90), 0), None);
         assert_eq!(founding.handle_members(&[Founded(80), Founded(85)], Some(90), 4), None);
-        assert_eq!(founding.handle_members(&[Founded(80), Founded(30)], Some(90), 7), Some((7, 1)));
+        assert_eq!(founding.handle_members(&[Founded(80), Founded(30)], Some(90), 7), missed(7, 1));
         founding.handle_answered();
-        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 7), None);
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 7), missed(0, 0));
         assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 8), None);
-        assert_eq!(founding.handle_members(&[Founded(20)], Some(90), 9), Some((2, 0)));
+        assert_eq!(founding.handle_members(&[Founded(20)], Some(90), 9), missed(2, 0));
         founding.handle_answered();
-        assert_eq!(founding.handle_members(&[Founded(20)], Some(90), 9), None);
+        assert_eq!(founding.handle_members(&[Founded(20)], Some(90), 9), missed(0, 0));
         assert_eq!(founding.founded(), Some(20));
     }
 
@@ -162,17 +182,20 @@ mod tests {
     fn publishes_are_announced_until_the_older_cluster_has_answered() {
         let mut founding = ClusterFoundingTime::new(None);
         founding.handle_members(&[], Some(90), 0);
-        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 0), None);
-        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 2), Some((2, 0)));
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 0), missed(0, 0));
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 2), missed(2, 0));
         assert_eq!((founding.has_to_ask(), founding.founded()), (true, Some(90)));
         founding.handle_answered();
-        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 3), Some((1, 0)));
+        assert_eq!(founding.handle_members(&[Founded(30)], Some(90), 3), missed(1, 0));
         assert_eq!((founding.has_to_ask(), founding.founded()), (false, Some(30)));
     }
 
     #[test]
-    fn the_publishes_of_earlier_starts_count_as_one() {
-        assert_eq!(ClusterFoundingTime::new(Some(80)).handle_members(&[Founded(30)], None, 0), Some((1, 0)));
+    fn the_publishes_of_earlier_starts_are_unknown() {
+        assert_eq!(
+            ClusterFoundingTime::new(Some(80)).handle_members(&[Founded(30)], None, 0),
+            Some(UnjoinedPublishes { count: 0, has_earlier: true, member: 0 })
+        );
         assert_eq!(
             ClusterFoundingTime::new(Some(30)).handle_members(&[Founded(30), Founded(80)], None, 0),
             None

@@ -342,9 +342,9 @@ impl NodeLifecycle {
         if let StartupWait::Over { was_emptied } = self.admission { Some(was_emptied) } else { None }
     }
 
-    /// Returns whether the node has just found that its earlier sessions are lost.
-    pub fn has_just_lost_sessions(&self, now: Instant) -> bool {
-        self.lost_at.is_some_and(|at| now < at + self.times.join_grace)
+    /// Returns until when clients retry the CONNECTs that they gave up before the node found its earlier sessions lost.
+    pub fn retries_after_loss_end(&self) -> Option<Instant> {
+        self.lost_at.map(|at| at + self.times.join_grace)
     }
 
     /// Returns whether sessions of the earlier incarnations may be only on a node that is unreachable.

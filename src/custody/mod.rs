@@ -64,7 +64,7 @@ pub use answers::{
     RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer,
 };
 pub use floors::{StreamRetentionPin, StreamRetentionPinId, StreamRetentionPins};
-pub use founding::{ClusterFoundingTime, LateClusterJoinStage, MemberClusterAge};
+pub use founding::{ClusterFoundingTime, LateClusterJoinStage, MemberClusterAge, UnjoinedPublishes};
 pub use keeper::{Keeper, KeeperDuty, KeeperObservation, KeeperStep};
 pub use last_replica::{
     DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,

@@ -78,6 +78,13 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
         unseen_losses: unseen.messages,
         possible_losses: unseen.possible,
         losses: named.into_iter().map(LossView::of).collect(),
+        unknown_losses: blocks
+            .losses
+            .unknown
+            .by_node()
+            .into_iter()
+            .map(crate::admin::view::UnknownLossView::of)
+            .collect(),
         last_loss_ms: (unseen.messages > 0).then_some(unseen.last_ms),
         backlogs,
     }

@@ -10,6 +10,7 @@ use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
+use crate::broker::Broker;
 use crate::cluster::{Cluster, wakeups};
 use crate::config::{Config, Fsync};
 use crate::machine::clock;
@@ -124,14 +125,16 @@ impl IdentityWriter {
     pub(super) fn start(
         dir: Arc<DataDir>,
         written: StoredIdentity,
-        cluster: Arc<Cluster>,
+        (broker, cluster): (Arc<Broker>, Arc<Cluster>),
         errors: IntCounter,
         config: &Config,
     ) -> IdentityWriter {
         let (stop, stopping) = oneshot::channel();
         let book = IdentityWriterState {
             dir,
+            broker,
             cluster,
+            syncs_while_unused: config.fsync == Fsync::Interval,
             written,
             failing: false,
             errors,
@@ -167,7 +170,10 @@ pub(super) fn register_write_error_counter(registry: &Registry) -> IntCounter {
 
 struct IdentityWriterState {
     dir: Arc<DataDir>,
+    broker: Arc<Broker>,
     cluster: Arc<Cluster>,
+    /// Whether nothing is acknowledged without a sync until the file says that the node is in use.
+    syncs_while_unused: bool,
     written: StoredIdentity,
     failing: bool,
     /// See [`LastIncarnationState::unsynced_on`].
@@ -203,7 +209,14 @@ impl IdentityWriterState {
             {
                 self.write(present).await;
             }
+            if self.is_in_use() && self.written.last_run.unsynced_on == self.unsynced_on {
+                self.broker.storage.gate.set_sync_while_unused(false);
+            }
         }
+    }
+
+    fn is_in_use(&self) -> bool {
+        !self.syncs_while_unused || self.broker.storage.gate.is_in_use()
     }
 
     fn current_identity(&self) -> StoredIdentity {
@@ -224,7 +237,7 @@ impl IdentityWriterState {
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
                 start: Some(me.incarnation),
                 is_running: true,
-                unsynced_on: self.unsynced_on.clone(),
+                unsynced_on: self.unsynced_on.clone().filter(|_| self.is_in_use()),
                 has_replica,
                 disk_budget: self.cluster.context.blocks().budget().disk.map(|it| it as u64),
             },

@@ -394,7 +394,7 @@ impl Node {
             IdentityWriter::start(
                 dir,
                 start.identity,
-                cluster.clone(),
+                (broker.clone(), cluster.clone()),
                 errors,
                 &configuration.in_force().config,
             )

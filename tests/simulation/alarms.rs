@@ -7,7 +7,7 @@ use rumormq::config::Config;
 
 use crate::isolation::isolated;
 use crate::journal::Journal;
-use crate::laws::{gets, leave_session, lost, publish, status, stop};
+use crate::laws::{gets, leave_session, lost, notices, publish, status, stop};
 use crate::nodes::name_of;
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
@@ -51,8 +51,8 @@ fn forgetting_a_node_whose_sessions_go_on_loses_none_of_their_messages() {
         forget_after_a_restart(script);
         let client = script.connect(2, lasting("d"));
         gets(script, &client, 0..100, SOON);
-        assert_eq!((lost(script, ""), status(script, 2, "config")), (1, vec![]));
-        assert_eq!(lost(script, "isolated"), 1, "the node may have run on unheard");
+        assert_eq!((lost(script, ""), status(script, 2, "config")), (0, vec![]));
+        assert_eq!(notices(script), ["n1 isolated"], "the node may have run on unheard");
         assert_eq!(script.nodes.metric(2, "backlog_bytes"), Some(0.0));
         restart(script, 2);
         script.nodes.world.skip(2 * HOUR);
@@ -93,9 +93,10 @@ fn messages_for_unknown_sessions_without_a_copy_are_possibly_lost() {
         forget_after_a_restart(script);
         restart(script, 2);
         assert_eq!(
-            status(script, 2, "losses"),
-            ["Possibly lost on n2@127.0.1.2: 151 acknowledged messages."]
+            status(script, 2, "losses")[0],
+            "Possibly lost on n2@127.0.1.2: up to 150 acknowledged messages."
         );
+        assert_eq!(notices(script), ["n1 session"]);
     });
 }
 
@@ -160,12 +161,12 @@ fn a_lost_session_is_reported_although_the_empty_start_has_ended_before_it_could
         script.separate(&[1], &[2], false);
         script.start(1);
         script.nodes.world.run(4 * SOON);
-        assert_eq!(lost(script, "session"), 2, "the node's start and the session");
+        assert_eq!(notices(script), ["n1 session d"]);
     });
 }
 
-/// The first of two nodes loses its disk, before or after its keeper begins to stop. Returns the number of reports.
-fn lose_disk_while_the_keeper_stops(seed: u64, is_before: bool) -> usize {
+/// The first of two nodes loses its disk, before or after its keeper begins to stop. Returns the notices.
+fn lose_disk_while_the_keeper_stops(seed: u64, is_before: bool) -> Vec<String> {
     let script = &mut Script::new(seed, 2, |_| {});
     leave_session(script, 1, "d", "t");
     publish(script, 1, "t", 0..10);
@@ -180,19 +181,20 @@ fn lose_disk_while_the_keeper_stops(seed: u64, is_before: bool) -> usize {
     script.start(1);
     let client = script.connect(1, lasting("d"));
     gets(script, &client, 0..10, SOON);
-    lost(script, "session")
+    assert_eq!(lost(script, ""), 0);
+    notices(script)
 }
 
 #[test]
 #[ignore = "slow"]
-fn a_keeper_that_stops_just_after_its_node_is_lost_causes_no_report() {
-    isolated(|seed| assert_eq!(lose_disk_while_the_keeper_stops(seed, true), 0));
+fn a_keeper_that_stops_just_after_its_node_is_lost_has_a_current_replica() {
+    isolated(|seed| assert_eq!(lose_disk_while_the_keeper_stops(seed, true), ["n1 isolated"]));
 }
 
 #[test]
 #[ignore = "slow"]
 fn a_node_that_is_lost_just_after_its_keeper_began_to_stop_is_reported() {
-    isolated(|seed| assert_eq!(lose_disk_while_the_keeper_stops(seed, false), 1));
+    isolated(|seed| assert_eq!(lose_disk_while_the_keeper_stops(seed, false), ["n1 session"]));
 }
 
 #[test]
@@ -265,6 +267,6 @@ fn a_node_that_is_lost_while_its_keeper_is_suspended_is_reported() {
         assert!(script.nodes.forget(1));
         script.nodes.remove(1);
         script.nodes.world.run(2 * SOON);
-        assert_eq!(lost(script, "session"), 1);
+        assert_eq!(notices(script), ["n1 session"]);
     });
 }

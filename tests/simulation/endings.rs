@@ -9,7 +9,7 @@ use rumormq::codec::packet::{PacketId, Publish, QoS};
 
 use crate::isolation::isolated;
 use crate::kills::kill;
-use crate::laws::{gets, leave_session, lost, publish, publish_expiring, status, stop};
+use crate::laws::{gets, leave_session, lost, notices, publish, publish_expiring, status, stop};
 use crate::mqtt::{self, Connection};
 use crate::operator::MONTH;
 use crate::rules::lasting;
@@ -17,8 +17,15 @@ use crate::script::{SOON, Script};
 use crate::sites::two_sites;
 use crate::world::Contents;
 
-/// The count for the time in which a lost node has run without its keeper.
-const GAP: usize = 1;
+/// Waits until so many messages are counted as lost, and these are the only unknown losses.
+#[track_caller]
+fn await_reports(script: &mut Script, messages: usize, unknown: &str) {
+    let limit = script.nodes.world.now() + 12 * SOON;
+    while (lost(script, ""), &*notices(script).join(", ")) != (messages, unknown) {
+        assert!(script.nodes.world.now() < limit, "{} lost, {:?}", lost(script, ""), notices(script));
+        script.nodes.world.run(100);
+    }
+}
 
 #[test]
 #[ignore = "slow"]
@@ -82,7 +89,7 @@ fn a_session_that_is_lost_with_its_only_place_is_announced() {
                 script.nodes.world.disk(2).restore(Contents::new());
                 script.start(2);
             }
-            script.awaits("it is announced", 6 * SOON, |script| lost(script, "session") == 2 + 10);
+            await_reports(script, 10, "n2 session till");
         }
     });
 }
@@ -251,7 +258,7 @@ fn empty_nodes_that_have_met_only_each_other_announce_what_they_have_taken_also_
         publish(script, 3, "a", 10..15);
         kill(script, &[3]);
         script.separate(&[1], &[2, 3], false);
-        script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 10 + 1);
+        await_reports(script, 10, "n2 isolated, n3 unjoined");
     });
 }
 
@@ -268,7 +275,7 @@ fn a_session_that_an_outdated_copy_lacks_is_announced_when_its_node_is_forgotten
         script.start(3);
         script.nodes.world.run(4 * SOON);
         assert!(script.nodes.forget(1));
-        script.awaits("it is announced", 12 * SOON, |script| lost(script, "session") == 1 + GAP);
+        await_reports(script, 0, "n1 session late");
     });
 }
 
@@ -289,7 +296,7 @@ fn a_node_that_starts_empty_awaits_the_keeper_that_has_stopped_before_it() {
         let client = script.connect(1, lasting("c"));
         gets(script, &client, 0..10, 60_000);
         script.nodes.world.run(SOON);
-        assert_eq!(lost(script, "session"), GAP);
+        await_reports(script, 0, "n1 session");
     });
 }
 
@@ -305,7 +312,7 @@ fn a_lone_node_of_a_site_that_loses_its_disk_in_an_outage_is_announced() {
         script.nodes.world.disk(2).restore(Contents::new());
         script.separate(&[1], &[2], false);
         script.start(2);
-        script.awaits("the loss is announced", 6 * SOON, |script| lost(script, "session") == 1);
+        await_reports(script, 0, "n2 session");
     });
 }
 
@@ -327,7 +334,7 @@ fn a_node_that_is_emptied_again_outside_its_cluster_still_announces_what_it_had_
         empty(script, 3);
         script.start(3);
         script.separate(&[1], &[2, 3], false);
-        script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 1);
+        await_reports(script, 0, "n3 unjoined");
     });
 }
 
@@ -349,7 +356,7 @@ fn a_lost_session_is_announced_although_its_client_has_begun_a_new_one() {
                 false => script.start(2),
             }
             script.nodes.world.run(4 * SOON);
-            assert_eq!(lost(script, "session"), 3, "the node's start and two sessions");
+            await_reports(script, 0, "n2 session a b");
         }
     });
 }
@@ -374,7 +381,7 @@ fn the_gap_in_the_copy_of_a_keeper_that_was_down_is_announced() {
                 false => script.start(1),
             }
             script.nodes.world.run(2 * SOON);
-            assert_eq!(lost(script, "session"), if is_keeper_first { GAP } else { 0 });
+            assert_eq!(notices(script), [if is_keeper_first { "n1 session" } else { "n1 isolated" }]);
         }
     });
 }
@@ -393,7 +400,7 @@ fn another_site_tells_of_the_gap_in_the_copy_of_a_keeper_that_was_cut_off() {
         script.separate(&[3], &[1, 2], false);
         script.nodes.world.run(6 * SOON);
         script.start(1);
-        script.awaits("it is announced", 4 * SOON, |script| lost(script, "session") == GAP);
+        await_reports(script, 0, "n1 session");
     });
 }
 
@@ -584,7 +591,7 @@ fn a_node_that_runs_on_after_it_was_forgotten_announces_what_its_clients_have_mi
         script.nodes.world.run(SOON);
         publish(script, 1, "a", 0..10);
         script.separate(&[1, 2], &[3], false);
-        script.awaits("it is announced", 12 * SOON, |script| lost(script, "abandoned") == 1);
+        await_reports(script, 0, "n3 abandoned");
         script.await_converged(12 * SOON);
         publish(script, 1, "a", 10..20);
         gets(script, &subscriber, 10..20, SOON);

@@ -61,6 +61,8 @@ pub struct History {
     pub leaks: Vec<HostId>,
     /// When each node was asked for its `unseen_losses` at the end, and their number.
     pub shown_losses: BTreeMap<HostId, (Millis, u64)>,
+    /// The nodes whose unknown losses each node shows then.
+    pub shown_unknown: BTreeMap<HostId, Vec<String>>,
 }
 
 /// A device's attempt to connect, and the connection if it has opened.

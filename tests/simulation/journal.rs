@@ -34,7 +34,7 @@ pub struct Journal {
 pub struct Exit {
     pub at: Millis,
     pub node: HostId,
-    /// `receipt`, `end` or `loss`.
+    /// `receipt`, `end`, `loss`, `unknown`, or `withdrawn` for an unknown loss whose notice is void.
     pub exit: String,
     pub reason: String,
     /// Whether a loss is reported as more than possible.
@@ -44,6 +44,8 @@ pub struct Exit {
     pub receiver: String,
     pub messages: u64,
     pub publishes: Vec<Name>,
+    /// The key of the notice of an unknown loss.
+    pub notice: String,
 }
 
 thread_local! {
@@ -70,10 +72,21 @@ impl Journal {
         self.exits.iter().filter(|it| it.is_loss())
     }
 
+    /// Returns the losses, and the notices of unknown ones that still stand.
+    pub fn reports(&self) -> impl Iterator<Item = &Exit> {
+        self.exits.iter().filter(|it| it.is_loss() || it.exit == "unknown")
+    }
+
     fn record(&mut self, (node, at): (HostId, Millis), Fields(mut fields): Fields) {
         let mut take = |name| fields.remove(name).unwrap_or_default();
         let (machine, publish, exit) = (take("machine"), take("publish"), take("exit"));
-        if !machine.is_empty() {
+        let withdrawn = take("withdrawn");
+        if !withdrawn.is_empty() {
+            self.exits
+                .iter_mut()
+                .filter(|it| it.notice == withdrawn)
+                .for_each(|it| it.exit = "withdrawn".to_owned());
+        } else if !machine.is_empty() {
             *self.states.entry(format!("{machine}/{}", take("state"))).or_default() += 1;
         } else if !publish.is_empty() {
             let names = self.names.entry(take("crc32").parse().expect("a checksum")).or_default();
@@ -84,7 +97,18 @@ impl Journal {
             let messages = take("messages").parse().expect("a count");
             let publishes = names_in(&take("publishes")).collect();
             let is_certain = take("certain") == "true";
-            self.exits.push(Exit { at, node, exit, reason, is_certain, kind, receiver, messages, publishes });
+            self.exits.push(Exit {
+                at,
+                node,
+                exit,
+                reason,
+                is_certain,
+                kind,
+                receiver,
+                messages,
+                publishes,
+                notice: take("notice"),
+            });
         }
     }
 }

@@ -336,3 +336,26 @@ fn a_session_from_a_backup_gets_the_retained_messages_that_have_changed() {
         assert_eq!(script.payloads(&display), ["OFF"]);
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_will_from_an_isolated_node_is_corrected_although_that_node_is_lost() {
+    isolated(|seed| {
+        for (nodes, home) in [(2, 1), (3, 1), (3, 3)] {
+            let script = &mut Script::new(seed, nodes, |_| {});
+            let monitor = script.connect(2, lasting("monitor"));
+            script.subscribe(&monitor, "t");
+            let _device = device(script, home, false);
+            script.nodes.world.run(SOON);
+            script.separate(&[2], &[1, 3], true);
+            script.nodes.world.run(6 * 60_000);
+            let mut got = script.payloads(&monitor);
+            assert!(nodes == 3 || got == ["online", "offline"], "{got:?}");
+            script.nodes.world.power_off(2);
+            let monitor = script.connect(1, lasting("monitor"));
+            script.nodes.world.run(SOON);
+            got.extend(script.payloads(&monitor));
+            assert_eq!(got.last().map(String::as_str), Some("online"), "{nodes} nodes: {got:?}");
+        }
+    });
+}

@@ -83,7 +83,22 @@ pub fn lost(script: &mut Script, reason: &str) -> usize {
     nodes.filter_map(|node| script.nodes.labelled(node, "messages_lost_total", reason)).sum::<f64>() as usize
 }
 
-/// Returns the findings with this subject that `rumormq status` gets from a node.
+/// Returns the node and the reason of each unknown loss that a node shows.
+pub fn unknown(script: &mut Script, node: HostId) -> Vec<(HostId, String)> {
+    let host = |name: &str| (1..100).find(|it| name_of(*it).as_str() == name).expect("a node");
+    script.nodes.unknown_losses(node).into_iter().map(|it| (host(&it.node), it.reason)).collect()
+}
+
+/// Returns the unknown losses that the running nodes show: the node, the reason and the lost sessions of each.
+pub fn notices(script: &mut Script) -> Vec<String> {
+    let nodes = script.nodes.members().into_iter();
+    let all =
+        nodes.filter_map(|node| script.nodes.ask(node, |view| view.backlogs(0).unknown_losses)).flatten();
+    let texts = all.map(|it| [vec![it.node[..2].to_owned(), it.reason], it.sessions].concat().join(" "));
+    Vec::from_iter(std::collections::BTreeSet::from_iter(texts))
+}
+
+/// Returns the findings with this subject, or with "" all, that `rumormq status` gets from a node.
 pub fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
     let answer = Arc::new(OnceLock::new());
     script.nodes.ask(node, |view| {
@@ -95,7 +110,10 @@ pub fn status(script: &mut Script, node: HostId, subject: &str) -> Vec<String> {
     });
     script.awaits("the overview", SOON, |_| answer.get().is_some());
     let findings = answer.get().into_iter().flat_map(|overview| &overview.findings);
-    findings.filter(|finding| finding.subject == subject).map(|finding| finding.text.clone()).collect()
+    findings
+        .filter(|finding| subject.is_empty() || finding.subject == subject)
+        .map(|finding| finding.text.clone())
+        .collect()
 }
 
 /// Starts three nodes with small budgets, the first with the largest. A forgotten subscriber of `#` fills it.

@@ -4,7 +4,7 @@ use support::random::Random;
 
 use crate::isolation::isolated;
 use crate::kills::kill;
-use crate::laws::{gets, leave_session, lost, publish, stop};
+use crate::laws::{gets, leave_session, lost, notices, publish, stop};
 use crate::layout::Layout;
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
@@ -332,7 +332,10 @@ fn another_site_announces_that_a_whole_site_has_come_back_with_old_disks() {
             script.separate(&[1, 3], &[2], false);
             script.await_converged(8 * SOON);
             script.nodes.world.run(2 * SOON);
-            assert_eq!(lost(script, "session"), if is_old { 2 + 3 } else { 0 });
+            assert_eq!(
+                (lost(script, "session"), notices(script).len()),
+                if is_old { (3, 2) } else { (0, 0) }
+            );
         }
     });
 }

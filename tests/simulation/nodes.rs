@@ -174,6 +174,11 @@ impl Nodes {
         runtime.block_on(asking).expect("no panic")
     }
 
+    /// Returns the unknown losses that a node shows.
+    pub fn unknown_losses(&mut self, node: HostId) -> Vec<rumormq::admin::view::UnknownLossView> {
+        self.ask(node, |view| view.backlogs(0).unknown_losses).expect("the node answers")
+    }
+
     /// Returns a metric of a node, without the prefix `rumormq_`. It is the sum over all labels.
     pub fn metric(&mut self, node: HostId, name: &str) -> Option<f64> {
         self.labelled(node, name, "")

@@ -141,8 +141,8 @@ fn status_names_only_the_lost_node_and_is_well_soon_after_its_return() {
         script.nodes.world.run(500);
         script.separate(&[1, 2], &[3], false);
         script.await_converged(2 * SOON);
-        assert!(summary(script, 1).starts_with("Dropped"));
-        script.nodes.world.run(45_000);
+        assert_eq!(script.nodes.labelled(1, "forward_dropped_total", "no_link"), Some(1.0));
+        script.nodes.world.run(SOON);
         assert!(summary(script, 1).starts_with("All is well"));
     });
 }

@@ -231,6 +231,7 @@ impl Scenario {
             let copies = nodes.metric(node, "session_copies").expect("the node answers");
             let is_alone = self.layout.is_some() && nodes.metric(node, "site_members") == Some(1.0);
             let shown = nodes.metric(node, "unseen_losses").expect("the node answers");
+            let unknown = nodes.unknown_losses(node).into_iter().map(|it| it.node).collect();
             let members = nodes.ask(node, |view| view.cluster().members).expect("the node answers");
             let names = members.iter().filter(|it| it.state != MemberState::Left).map(|it| &it.name);
             let is_unsettled = names.clone().count() > names.collect::<BTreeSet<_>>().len();
@@ -245,6 +246,7 @@ impl Scenario {
             history.undone.extend(operator.decisions.undone(nodes, node).into_iter().map(|it| (node, it)));
             history.unsettled.extend(is_unsettled.then_some(node));
             history.copies.extend((!is_alone).then_some((node, copies as u64)));
+            history.shown_unknown.insert(node, unknown);
             history.shown_losses.insert(node, (nodes.world.now(), shown as u64));
         }
         let leaks = |nodes: &mut Nodes| {

@@ -4,7 +4,7 @@ use rumormq::config::Config;
 
 use crate::histories::{self, GAP, declare, start_reader};
 use crate::isolation::isolated;
-use crate::laws::{leave_session, publish, status, stop};
+use crate::laws::{leave_session, notices, publish, status, stop};
 use crate::script::{SOON, Script};
 use crate::world::{Contents, HostId};
 
@@ -57,7 +57,11 @@ fn jobs_that_are_destroyed_with_their_replica_are_counted_and_the_report_outlive
         forget(script, &[reporter]);
         stop(script, last);
         script.start(last);
-        assert_eq!((reports(script), status(script, last, "losses").len()), (made, 1));
+        assert_eq!(
+            (reports(script), status(script, last, "losses").len()),
+            (made, 3),
+            "and a notice for each of the two"
+        );
         script.nodes.ask(last, |view| view.note_losses_seen());
         assert_eq!(status(script, last, "losses"), [""; 0]);
     });
@@ -74,7 +78,7 @@ fn a_node_that_is_destroyed_behind_a_partition_is_reported() {
         script.nodes.world.power_off(1);
         script.separate(&[1], &[2, 3], false);
         start_empty(script, 1);
-        assert_eq!(reports(script), ["1 n1 isolated"]);
+        assert_eq!((reports(script), notices(script)), (vec![], vec!["n1 isolated".to_owned()]));
     });
 }
 
@@ -91,7 +95,7 @@ fn a_crash_with_a_current_replica_is_no_loss_even_if_all_restart_before_the_node
         stop(script, 2);
         script.start(2);
         start_empty(script, 1);
-        assert_eq!(reports(script), [""; 0]);
+        assert_eq!((reports(script), notices(script)), (vec![], vec![]));
     });
 }
 
@@ -101,12 +105,14 @@ fn a_power_cut_is_reported_only_if_it_hits_the_keeper_too() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
         leave_session(script, 1, "c", "a");
-        for (nodes, expected) in [(&[1][..], &[][..]), (&[1, 2], &["1 n1 power", "1 n2 power"])] {
+        for (nodes, expected) in [(&[1][..], &[][..]), (&[1, 2], &["n1 power"])] {
+            publish(script, 1, "a", 0..1);
             script.nodes.world.run(SOON);
             nodes.iter().for_each(|node| script.nodes.world.power_off(*node));
             nodes.iter().for_each(|node| script.nodes.start(*node));
             script.nodes.world.run(4 * SOON);
-            assert_eq!(reports(script), expected);
+            assert_eq!(notices(script), expected);
+            assert_eq!(reports(script), [""; 0]);
         }
     });
 }
@@ -123,7 +129,8 @@ fn readers_are_told_of_the_records_of_a_node_without_a_replica() {
         script.nodes.world.run(3 * SOON);
         script.nodes.world.kill(1);
         start_empty(script, 1);
-        assert_eq!(reports(script), ["1 n1 session", "20 history farm session"]);
+        assert_eq!(reports(script), ["20 history farm session"]);
+        assert_eq!(notices(script), ["n1 session"]);
         let reader = start_reader(script, 2, "reader");
         assert_eq!((script.payloads(&reader).len(), reader.topics()), (1, vec![GAP.to_owned()]));
     });

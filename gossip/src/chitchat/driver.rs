@@ -200,6 +200,10 @@ impl MembershipDriver {
                 .await?;
             self.is_stale = true;
         }
+        for start in std::mem::take(&mut *self.shared.recovered()) {
+            self.observer.handle_recovered(start);
+            self.is_stale = true;
+        }
         if self.is_stale || self.observer.poll_timeout().is_some_and(|at| at <= now) {
             session.with(|chitchat| self.review(chitchat, now)).await?;
         }

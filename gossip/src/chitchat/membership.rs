@@ -1,4 +1,4 @@
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -86,6 +86,8 @@ pub(super) struct MembershipShared {
     seeds: watch::Sender<Vec<String>>,
     /// All keys. They are kept, because chitchat may have to be restarted.
     keys: Mutex<BTreeMap<String, String>>,
+    /// The starts that have recovered since the driver last looked.
+    recovered: Mutex<BTreeSet<IncarnationId>>,
     codec: Mutex<DatagramCodec>,
     detector: Mutex<FailureDetector>,
     pub keys_changed: AtomicBool,
@@ -124,6 +126,7 @@ impl Membership {
             heard: HeardAddresses::default(),
             seeds,
             keys: Mutex::default(),
+            recovered: Mutex::default(),
             codec: Mutex::new(codec),
             detector: Mutex::new(FailureDetector::new(MemberId::of(&config.me), horizon, now())),
             keys_changed: AtomicBool::new(true),
@@ -203,6 +206,13 @@ impl Membership {
     /// same cluster. A membership without keys gets keys only by a restart.
     pub fn replace_keys(&self, keys: &ClusterKeys) {
         self.shared.codec().replace_keys(keys);
+    }
+
+    /// Says that a start, which may be this node's, needs the keys of its node's earlier starts no longer. They leave the
+    /// membership within seconds, and not only after `forget_after`.
+    pub fn forget_starts_before(&self, start: &IncarnationId) {
+        self.shared.recovered().insert(start.clone());
+        self.shared.wake.notify_one();
     }
 
     /// Returns the counters.
@@ -290,6 +300,10 @@ impl Membership {
 impl MembershipShared {
     pub fn keys(&self) -> MutexGuard<'_, BTreeMap<String, String>> {
         self.keys.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn recovered(&self) -> MutexGuard<'_, BTreeSet<IncarnationId>> {
+        self.recovered.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn codec(&self) -> MutexGuard<'_, DatagramCodec> {

@@ -24,6 +24,9 @@ const NEW_MEMBER_REPORT_DELAY: Duration = Duration::from_secs(3);
 /// have the same name.
 const NODE_NAME_CONFLICT_AFTER: Duration = Duration::from_secs(10);
 
+/// How many of a node's oldest dead starts stay, and how many of its newest, while no start of it has recovered.
+const UNRECOVERED_STARTS_KEPT: usize = 4;
+
 /// The state of another member. It is reported whenever any part of it has changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Observation {
@@ -46,7 +49,7 @@ pub enum Liveness {
     Alive,
     /// It has stopped answering, or a newer incarnation of the node was seen.
     Dead,
-    /// It was dead for `forget_after`. This is the last observation of it.
+    /// It was dead for `forget_after`, or a later start has replaced it. This is the last observation of it.
     Forgotten,
 }
 
@@ -70,6 +73,8 @@ pub(super) struct MembershipObserver {
     me: IncarnationId,
     forget_after: Duration,
     members: BTreeMap<IncarnationId, ObservedMember>,
+    /// For each node, the last start that needs the keys of its earlier ones no longer.
+    recovered: BTreeMap<NodeName, Incarnation>,
     /// The time of the last state.
     now: Instant,
     /// The next time at which time alone changes something.
@@ -85,6 +90,8 @@ struct ObservedMember {
     /// The time since which chitchat has it, unless it was removed there.
     stored_since: Option<Instant>,
     superseded_since: Option<Instant>,
+    /// Whether no node needs its keys any more, because of later starts.
+    is_replaced: bool,
     /// The time at which it was first found dead, after it was last alive.
     dead_since: Option<Instant>,
     health: MemberLiveness,
@@ -97,7 +104,20 @@ struct ObservedMember {
 
 impl MembershipObserver {
     pub(super) fn new(me: IncarnationId, forget_after: Duration, now: Instant) -> MembershipObserver {
-        MembershipObserver { me, forget_after, members: BTreeMap::new(), now, due: None }
+        MembershipObserver {
+            me,
+            forget_after,
+            members: BTreeMap::new(),
+            recovered: BTreeMap::new(),
+            now,
+            due: None,
+        }
+    }
+
+    /// Notes that a start needs the keys of its node's earlier starts no longer.
+    pub(super) fn handle_recovered(&mut self, start: IncarnationId) {
+        let last = self.recovered.entry(start.name).or_insert(start.incarnation);
+        *last = start.incarnation.max(*last);
     }
 
     /// Reads the present state.
@@ -122,6 +142,7 @@ impl MembershipObserver {
             self.members.iter_mut().filter(|(incarnation_id, _)| !speaking.contains_key(incarnation_id));
         removed.for_each(|(_, member)| member.stored_since = None);
         speaking.into_values().for_each(|sighting| self.record_sighting(sighting));
+        self.mark_replaced();
         self.update_liveness_and_conflicts();
         let times = self.members.values().flat_map(|member| member.deadlines(self.forget_after));
         self.due = times.flatten().filter(|at| *at > now).min();
@@ -132,7 +153,7 @@ impl MembershipObserver {
         self.due
     }
 
-    /// Returns the members that chitchat still has after they have been dead for half of `forget_after`.
+    /// Returns the members that chitchat still has after they have been dead for half of `forget_after`, or were replaced.
     pub(super) fn long_dead(&self, now: Instant) -> impl Iterator<Item = &IncarnationId> {
         let is_due = move |member: &ObservedMember| {
             member.removal_deadline(self.forget_after).is_some_and(|at| at <= now)
@@ -177,6 +198,7 @@ impl MembershipObserver {
             first_seen: now,
             stored_since: None,
             superseded_since: None,
+            is_replaced: false,
             dead_since: Some(now),
             health: MemberLiveness::Unknown,
             conflict: false,
@@ -192,6 +214,22 @@ impl MembershipObserver {
             member.changed |= keys != member.keys || sighting.cluster_addr != member.cluster_addr;
             (member.seen, member.keys, member.cluster_addr) = (seen, keys, sighting.cluster_addr);
         }
+    }
+
+    /// Marks the starts before a recovered one. Of a node in a crash loop, it also marks all but the first and the last starts.
+    fn mark_replaced(&mut self) {
+        let mut starts = Vec::from_iter(self.members.iter_mut());
+        let mut recovered = BTreeMap::from_iter(self.recovered.remove_entry(&self.me.name));
+        for starts in starts.chunk_by_mut(|one, next| one.0.name == next.0.name) {
+            let name = starts.first().map(|(start, _)| start.name.clone());
+            recovered.extend(name.and_then(|name| self.recovered.remove_entry(&name)));
+            let between = UNRECOVERED_STARTS_KEPT..starts.len().saturating_sub(UNRECOVERED_STARTS_KEPT);
+            for (at, (start, member)) in starts.iter_mut().enumerate() {
+                member.is_replaced |=
+                    between.contains(&at) || recovered.get(&start.name) > Some(&start.incarnation);
+            }
+        }
+        self.recovered = recovered;
     }
 
     /// Decides which members are alive, and which names are in use twice.
@@ -240,11 +278,12 @@ impl ObservedMember {
 
     /// Returns when chitchat is to lose the member.
     fn removal_deadline(&self, forget_after: Duration) -> Option<Instant> {
-        Some(
-            self.dead_since?
-                .checked_add(forget_after / 2)?
-                .max(self.stored_since? + DEAD_MEMBER_REMOVAL_DELAY_MIN),
-        )
+        // A replaced start stays until it has had the time to show that it runs beside the later one.
+        let due = match self.superseded_since.filter(|_| self.is_replaced && self.dead_since.is_some()) {
+            Some(since) => since + NODE_NAME_CONFLICT_AFTER,
+            None => self.dead_since?.checked_add(forget_after / 2)?,
+        };
+        Some(due.max(self.stored_since? + DEAD_MEMBER_REMOVAL_DELAY_MIN))
     }
 
     fn deadlines(&self, forget_after: Duration) -> [Option<Instant>; 4] {
@@ -256,10 +295,12 @@ impl ObservedMember {
         ]
     }
 
-    /// Returns whether the member has been dead for `forget_after`.
+    /// Returns whether the member has been dead for `forget_after`, or was replaced.
     fn is_forgotten(&self, now: Instant, forget_after: Duration) -> bool {
         self.stored_since.is_none()
-            && self.dead_since.is_some_and(|since| now.duration_since(since) >= forget_after)
+            && self
+                .dead_since
+                .is_some_and(|since| self.is_replaced || now.duration_since(since) >= forget_after)
     }
 }
 
@@ -421,5 +462,21 @@ mod tests {
         let both = [("a@h", 1, 0, false, 9, "x"), ("a@h", 1, 1, true, 2, "y")];
         let told = script.after(1, &both);
         assert_eq!((told.len(), told[0].liveness, &told[0].keys), (1, Alive, &keys("y")));
+    }
+
+    #[test]
+    fn a_replaced_start_goes_within_seconds_and_a_crash_loop_leaves_few() {
+        let mut script = Script::new();
+        let starts = Vec::from_iter((1..=100).map(|start| ("a@h", start, 0, start == 100, 1, "x")));
+        let going = |script: &Script| script.observer.long_dead(script.now).count();
+        script.after(0, &starts);
+        assert_eq!(going(&script), 0, "an earlier start may still be running");
+        script.after(10, &starts);
+        assert_eq!(going(&script), 100 - 2 * UNRECOVERED_STARTS_KEPT);
+        script.observer.handle_recovered(incarnation_id("a@h", 100));
+        script.after(0, &starts);
+        assert_eq!(going(&script), 99);
+        let last = script.short(0, &starts[99..]);
+        assert!(last.len() == 99 && last.iter().all(|it| it.2 == Liveness::Forgotten), "{last:?}");
     }
 }

@@ -13,15 +13,19 @@ use crate::admin::inspection;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{
-    Confirmed, InvitationRequest, InvitationsView, NewInvitationView, RevokedInvitationView,
-    RotateCookieRequest, RotatedCookieView,
+    Confirmed, InvitationList, InvitationRequest, InvitationTerms, InvitationsView, NewInvitationView,
+    RevokedInvitationView, RotateCookieRequest, RotatedCookieView,
 };
 
 const INVITATION_VALID_DAYS_MAX: u64 = 365;
 const NODES_PER_INVITATION_MAX: usize = 1000;
 
-pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<InvitationsView>, ApiError> {
-    Ok(Json(InvitationsView { invitations: inspection::of(&shared.view)?.invitations() }))
+pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<InvitationList>, ApiError> {
+    let node = inspection::of(&shared.view)?;
+    let invitations = node.invitations();
+    let for_images =
+        invitations.iter().map(|it| it.id.clone()).filter(|id| node.is_invitation_for_image(id)).collect();
+    Ok(Json(InvitationList { all: InvitationsView { invitations }, for_images }))
 }
 
 pub(in crate::admin) async fn invite(
@@ -29,7 +33,8 @@ pub(in crate::admin) async fn invite(
     requester: Requester,
     body: Body,
 ) -> Result<Json<Confirmed<NewInvitationView>>, ApiError> {
-    let request: InvitationRequest = json(&read_whole_body(body).await?)?;
+    let InvitationTerms { seconds, nodes, addresses, image } = json(&read_whole_body(body).await?)?;
+    let request = InvitationRequest { seconds, nodes, addresses };
     if !(1..=INVITATION_VALID_DAYS_MAX * 24 * 3600).contains(&request.seconds)
         || !(1..=NODES_PER_INVITATION_MAX).contains(&request.nodes)
     {
@@ -38,9 +43,11 @@ pub(in crate::admin) async fn invite(
         );
         return Err(ApiError::bad_request(why));
     }
-    let terms = format!("for {} nodes and {} s", request.nodes, request.seconds);
+    let terms = format!("for {nodes} nodes and {seconds} s{}", if image { ", for an image" } else { "" });
     requester.begins(&terms);
-    let made = inspection::of(&shared.view)?.invite(request).await.map_err(conflict)?;
+    let node = inspection::of(&shared.view)?;
+    let made =
+        if image { node.invite_for_image(request) } else { node.invite(request) }.await.map_err(conflict)?;
     requester.is_about(format_args!("{} {terms}", made.id));
     Ok(confirmed(&shared.view, made).await)
 }

@@ -21,7 +21,10 @@ pub struct BacklogsView {
     /// The first 16 receivers of these losses.
     #[serde(default)]
     pub losses: Vec<LossView>,
-    /// The time of the last of these losses, in milliseconds since 1970; null if there is none.
+    /// The nodes of the cluster of which it is unknown whether messages are gone with them, as far as no operator has seen that.
+    #[serde(default)]
+    pub unknown_losses: Vec<UnknownLossView>,
+    /// The time of the last loss, in milliseconds since 1970; null if there is none.
     pub last_loss_ms: Option<u64>,
     /// The largest backlogs, at most as many as `limit` says. The largest is the first.
     pub backlogs: Vec<BacklogView>,
@@ -44,6 +47,32 @@ impl LossView {
         crate::backlog::LossReportEntry { reason, receiver, messages }: crate::backlog::LossReportEntry,
     ) -> LossView {
         LossView { receiver, reason, messages }
+    }
+}
+
+/// A node that may have acknowledged messages which no other node has.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct UnknownLossView {
+    /// The node.
+    pub node: String,
+    /// The reason: `isolated`, `session`, `power`, `abandoned` or `unjoined`.
+    pub reason: String,
+    /// The beginning of the time in question, in milliseconds since 1970.
+    pub since_ms: u64,
+    /// The end of that time.
+    pub until_ms: u64,
+    /// The first 16 clients whose persistent sessions are gone.
+    pub sessions: Vec<String>,
+    /// All of this as sentences.
+    pub text: String,
+}
+
+impl UnknownLossView {
+    pub(crate) fn of(notice: crate::backlog::UnknownLoss) -> UnknownLossView {
+        let text = notice.text();
+        let crate::backlog::UnknownLoss { node, reason, since_ms, until_ms, sessions, .. } = notice;
+        UnknownLossView { node, reason, since_ms, until_ms, sessions: sessions.into_iter().collect(), text }
     }
 }
 

@@ -41,7 +41,7 @@ pub enum InvitationState {
     Revoked,
 }
 
-/// The body of `POST /api/v1/invitations`.
+/// The terms of an invitation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct InvitationRequest {
@@ -57,6 +57,40 @@ impl Default for InvitationRequest {
     fn default() -> Self {
         InvitationRequest { seconds: 3600, nodes: 1, addresses: Vec::new() }
     }
+}
+
+/// The body of `POST /api/v1/invitations`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(rename = "InvitationRequest")]
+pub(crate) struct InvitationTerms {
+    /// How long the invitation lasts: at most a year.
+    pub seconds: u64,
+    /// The number of nodes that may join: at most 1000.
+    pub nodes: usize,
+    /// The addresses at which they reach members, as `HOST:PORT`. Empty: those that the node knows.
+    pub addresses: Vec<String>,
+    /// Whether it is for images and autoscaling: members honour it even if an unreachable member may have revoked it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub image: bool,
+}
+
+impl Default for InvitationTerms {
+    fn default() -> Self {
+        let InvitationRequest { seconds, nodes, addresses } = InvitationRequest::default();
+        InvitationTerms { seconds, nodes, addresses, image: false }
+    }
+}
+
+/// `GET /api/v1/invitations`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "InvitationsView")]
+pub(crate) struct InvitationList {
+    #[serde(flatten)]
+    pub all: InvitationsView,
+    /// The identifiers of those that are for images.
+    #[serde(default)]
+    pub for_images: Vec<String>,
 }
 
 /// The answer to `POST /api/v1/invitations`.

@@ -172,6 +172,12 @@ pub struct NodeReport {
     /// The hosts of another cluster that keep dialling it, or that it finds at the address of a member.
     #[serde(default)]
     pub other_cluster: Vec<String>,
+    /// A member of an older cluster with which its own has merged in the last hour.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub merged_with: Option<String>,
+    /// The unreachable member because of which it refuses an invitation that a new node shows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub invitation_waits_for: Option<String>,
     /// The names that it finds on two nodes.
     #[serde(default)]
     pub same_name: Vec<String>,

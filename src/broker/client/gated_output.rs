@@ -31,6 +31,10 @@ pub struct DurabilityGate {
     disk_works: AtomicBool,
     /// Whether all output of persistent sessions waits until the disk has synced.
     for_sync: AtomicBool,
+    /// Whether batches are synced for now, because the file `identity` says that a power cut loses nothing. `is_in_use` is set
+    /// once a client has waited for a batch.
+    syncs_while_unused: AtomicBool,
+    is_in_use: AtomicBool,
     /// Whether output to clients waits until the keeper has the changes that caused it.
     for_replica: AtomicBool,
     /// Whether the node has SQL rules. Their rows must survive, so output that waits for no keeper waits for a disk
@@ -75,6 +79,22 @@ impl DurabilityGate {
         self.note_disk(true);
     }
 
+    /// Sets whether clients wait for a sync although `fsync` does not ask for that. A node does that until its file `identity`
+    /// says that it is in use. So the next start knows whether a power cut can have lost anything.
+    pub fn set_sync_while_unused(&self, syncs: bool) {
+        self.syncs_while_unused.store(syncs, Ordering::Release);
+    }
+
+    /// Notes that a client or a publisher waits for a batch. Returns `true` the first time.
+    pub fn note_in_use(&self) -> bool {
+        !self.is_in_use.swap(true, Ordering::AcqRel)
+    }
+
+    /// Returns whether a client or a publisher has waited for a batch since the start.
+    pub fn is_in_use(&self) -> bool {
+        self.is_in_use.load(Ordering::Acquire)
+    }
+
     /// Notes whether the disk works.
     pub fn note_disk(&self, works: bool) {
         self.disk_works.store(works, Ordering::Release);
@@ -92,7 +112,8 @@ impl DurabilityGate {
 
     /// Returns how durable a batch of changes has to be before clients are told of them.
     pub fn required_durability(&self) -> DiskDurabilityLevel {
-        match (self.waits_for_disk(), self.for_rows.load(Ordering::Relaxed)) {
+        let is_unused = self.syncs_while_unused.load(Ordering::Acquire) && self.disk_works();
+        match (self.waits_for_disk() || is_unused, self.for_rows.load(Ordering::Relaxed)) {
             (true, _) => DiskDurabilityLevel::Synced,
             (false, true) => DiskDurabilityLevel::SyncedOrReplicated,
             (false, false) => DiskDurabilityLevel::Written,

@@ -11,8 +11,11 @@ mod departure;
 mod install;
 mod recovery;
 mod stale_session;
+mod will_topics;
 
 use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::context::BrokerContext;
@@ -39,6 +42,8 @@ pub struct SessionInstaller {
     system: Arc<SystemTopics>,
     endings: Arc<SessionTerminator>,
     subscriptions: Arc<SubscriptionManager>,
+    /// No other lock is taken while this one is held.
+    will_topics: Mutex<Option<will_topics::WillTopics>>,
 }
 
 impl SessionInstaller {
@@ -66,6 +71,7 @@ impl SessionInstaller {
             system,
             endings,
             subscriptions,
+            will_topics: Mutex::default(),
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_id_of;
 use crate::custody::SessionCatchUpRange;
-use crate::machine::clock::InstantWallConverter;
+use crate::machine::clock::{self, InstantWallConverter};
 use crate::session::saved::SavedSessionState;
 
 impl SessionInstaller {
@@ -113,6 +113,10 @@ impl SessionInstaller {
         if let Some(client) = self.sessions.find(id) {
             client.lock().session.meet_origins(&unheard, false);
             self.sessions.note_adopted(&client);
+            let is_own = of.name == *cluster.context.name_of_node();
+            if !is_own && !cluster.context.has_seen_end_of(&of.name, clock::now()) {
+                self.correct_unseen_wills(&client, &of.name);
+            }
         }
         cluster.readers.watch(id);
         tracing::debug!(client = id, %of, "the session is restored from its replica");

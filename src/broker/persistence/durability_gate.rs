@@ -33,6 +33,11 @@ pub struct SaveBatchWaiters {
 }
 
 impl SaveBatchWaiters {
+    /// Returns whether any client or publisher waits.
+    pub fn has_any(&self) -> bool {
+        !self.clients.is_empty() || !self.turns.is_empty()
+    }
+
     /// Adds the waiters of a later batch. All waiters then wait for that later batch.
     pub fn append(&mut self, mut later: SaveBatchWaiters) {
         self.clients.append(&mut later.clients);

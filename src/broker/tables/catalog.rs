@@ -5,7 +5,7 @@ use rumormq_gossip::Stamp;
 use super::{
     ClusterTables, UserOrBanRestoreError, bans, edges, invitations, queues, revisions, user_rights, users,
 };
-use crate::backlog::LossReport;
+use crate::backlog::{LossReport, UnknownLoss};
 use crate::cluster::sets::TAKEOVER_RECORD_KEY_PREFIX;
 use crate::team::{self, TeamEntry};
 
@@ -100,6 +100,7 @@ const CLUSTER_TABLE_SPECS: &[ClusterTableSpec] = {
         table(invitations::INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_invitation),
         table(invitations::MISSED_INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_missed_invitation_row),
         table(LossReport::PREFIX, AnyLaterWrite, Month, apply_loss_report),
+        table(UnknownLoss::PREFIX, AnyLaterWrite, Month, apply_unknown_loss),
         table(TAKEOVER_RECORD_KEY_PREFIX, AnyLaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(TOMBSTONE_MONTH_TTL_MS))),
     ]
 };
@@ -138,6 +139,11 @@ impl ClusterTableRow<'_> {
 
 fn apply_operator_team_row(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {
     tables.team.show(row.key, row.value, row.stamp)
+}
+
+fn apply_unknown_loss(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {
+    tables.context.blocks.losses.unknown.show(row.key, row.value);
+    None
 }
 
 fn apply_loss_report(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {

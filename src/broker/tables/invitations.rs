@@ -30,6 +30,9 @@ pub struct InvitationRecord {
     pub expires_ms: u64,
     /// Whether an operator has revoked the invitation.
     pub is_revoked: bool,
+    /// Whether it is honoured even if an unreachable member may have revoked it.
+    #[serde(default)]
+    pub is_for_image: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -63,6 +63,7 @@ fn budgets(view: &BacklogsView) -> TextTable {
     view.losses.iter().for_each(|it| {
         table.push(vec![String::new(), format!("{} for {} ({})", it.messages, it.receiver, it.reason)])
     });
+    view.unknown_losses.iter().for_each(|it| table.push(vec!["unknown".to_owned(), it.text.clone()]));
     table
 }
 

@@ -8,7 +8,7 @@ use super::ask::{print, print_to_stderr};
 use super::ban::parse_ban_duration;
 use super::slow::format_duration_ms;
 use crate::admin::view::{
-    Confirmed, InvitationRequest, InvitationState, InvitationsView, Missing, NewInvitationView,
+    Confirmed, InvitationList, InvitationState, InvitationTerms, InvitationsView, Missing, NewInvitationView,
     RevokedInvitationView, RotateCookieRequest, RotatedCookieView,
 };
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
@@ -29,11 +29,15 @@ pub(in crate::cli) struct InviteArgs {
     #[command(subcommand)]
     action: Option<InviteSubcommand>,
     /// How long the invitation is valid
-    #[arg(long = "for", value_name = "TIME", default_value = "1h", value_parser = parse_ban_duration)]
+    #[arg(long = "for", value_name = "TIME", default_value = "1h", default_value_if("image", "true", "30d"), value_parser = parse_ban_duration)]
     lifetime: Duration,
     /// The number of nodes that may join with it
-    #[arg(long, value_name = "N", default_value_t = 1)]
+    #[arg(long, value_name = "N", default_value_t = 1, default_value_if("image", "true", "100"))]
     nodes: usize,
+    /// For images and autoscaling: honoured even while a member is unreachable, so a revocation there counts only when it
+    /// is back. The defaults become 100 nodes and 30d
+    #[arg(long)]
+    image: bool,
     /// An address at which new nodes reach a member, instead of the addresses that the node knows; may be repeated
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
     address: Vec<HostPort>,
@@ -82,7 +86,7 @@ impl InviteArgs {
         let addresses = self.address.iter().map(ToString::to_string).collect();
         let body = self.client.target.post(
             INVITATIONS_API_PATH,
-            &serialize_api_response(&InvitationRequest { seconds, nodes, addresses })?,
+            &serialize_api_response(&InvitationTerms { seconds, nodes, addresses, image: self.image })?,
         )?;
         if self.client.json {
             return print(&body);
@@ -96,6 +100,11 @@ impl InviteArgs {
             Unit::Millis.show(seconds * 1000),
             addresses.join(", ")
         ));
+        if self.image {
+            print_to_stderr(
+                "members honour it during a partition, even if the other side has revoked it or used it up: keep the image as secret as the cookie",
+            );
+        }
         Ok(())
     }
 }
@@ -105,7 +114,7 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
     if client.json {
         return print(&body);
     }
-    let InvitationsView { invitations } = parse_api_response(&body)?;
+    let InvitationList { all: InvitationsView { invitations }, for_images } = parse_api_response(&body)?;
     if invitations.is_empty() {
         return print("there is no invitation");
     }
@@ -113,9 +122,10 @@ fn list(client: &ApiClient) -> Result<(), CommandFailure> {
     for it in invitations {
         let left =
             (it.state == InvitationState::Open).then(|| it.expires_ms.saturating_sub(clock::cluster_ms()));
+        let form = if for_images.contains(&it.id) { " (image)" } else { "" };
         table.push(vec![
             it.id,
-            format!("{:?}", it.state).to_lowercase(),
+            format!("{:?}{form}", it.state).to_lowercase(),
             left.map_or("-".to_owned(), format_duration_ms),
             format!("{} of {}", it.used_by.len(), it.nodes),
             it.used_by.join(", "),

@@ -29,7 +29,7 @@ pub fn seek_better_networks(cluster: &Arc<Cluster>, turns: &mut DialTurns, now: 
             continue;
         }
         let (advertised, has_moved) =
-            (context.members.address_of(&link.incarnation_id), transport.has_just_moved(name, now));
+            (context.members.address_of(&link.incarnation_id), transport.is_redial_due(name, now));
         let addresses = transport.locator.book().candidates(name, advertised);
         let addresses = ranks.worth_trying(present_network(&link), addresses, has_moved);
         if addresses.is_empty() {

@@ -66,7 +66,13 @@ impl Cluster {
         now: std::time::Instant,
     ) {
         // News of a member can still arrive after it has left.
-        if !self.sets.node().has_left(&observation.replica) {
+        let roster = self.context.roster();
+        // The keys of a replaced start are needed for as long as it is in the replicated sets.
+        let is_needed = observation.liveness == Liveness::Forgotten
+            && roster.has_start(&observation.replica)
+            && roster.last_start(&observation.replica.name).as_ref() > Some(&observation.replica);
+        drop(roster);
+        if !is_needed && !self.sets.node().has_left(&observation.replica) {
             self.context.members.note(&observation);
             self.transport.locator.handle_observation(&observation, now);
         }
@@ -81,6 +87,9 @@ impl Cluster {
         let keys = &observation.keys;
         let has_settled = keys.contains_key(PROCESS_IDENTITY_KEY)
             && keys.get(RECOVERY_STATUS_KEY).is_none_or(String::is_empty);
+        if has_settled {
+            self.transport.forget_starts_before(&observation.replica);
+        }
         let settled = has_settled
             .then(|| observation.replica.clone())
             .filter(|it| self.replicas.note_peer_recovered(it));

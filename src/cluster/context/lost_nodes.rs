@@ -6,10 +6,24 @@ use super::ClusterContext;
 use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::host::ReplicatedSession;
 use crate::custody::{DiskStateCompleteness, IncarnationEvidence};
+use crate::machine::clock;
 
 impl ClusterContext {
-    /// Reports a possible loss if `evidence` and `disk` show that an ended incarnation may have lost data. Each backlog
-    /// in the incarnation's inventory counts with its size, and everything else counts as one message.
+    /// Reports that it is unknown whether messages which a start has acknowledged since `since_ms` are gone. With `client`,
+    /// that client's session is gone.
+    pub(in crate::cluster) fn report_unknown_loss(
+        &self,
+        start: &IncarnationId,
+        reason: LossReason,
+        since_ms: u64,
+        client: Option<&str>,
+    ) {
+        self.blocks().losses.unknown.note(start, reason, (since_ms, clock::cluster_ms()), client);
+        self.changes.note();
+    }
+
+    /// Reports an unknown loss if `evidence` and `disk` show that an ended incarnation may have lost data. If its replica is
+    /// gone, too, each backlog in its inventory is reported as lost, with its size.
     pub(in crate::cluster) fn report_incarnation_data_loss(
         &self,
         start: &IncarnationId,
@@ -19,9 +33,15 @@ impl ClusterContext {
         let (Some(reason), blocks) = (evidence.possible_loss(disk), self.blocks()) else { return };
         tracing::debug!(%start, ?evidence, ?disk, "a start has ended without its disk or a current replica");
         let exit = BacklogRemovalReason::PossibleLoss(reason);
-        blocks.note_messages_removed(exit, BacklogReceiver::Node(start.name.as_str()), || {
-            CountedPublishIds::unnamed(1)
-        });
+        let since_ms = match reason {
+            LossReason::Isolated => self.roster().last_heard_ms(&start.name),
+            LossReason::Power => Some(self.config.last_run.time_ms),
+            _ => None,
+        };
+        // A later start of the node may have been heard of since.
+        let is_last = self.roster().last_start(&start.name).as_ref() <= Some(start);
+        let since_ms = since_ms.filter(|_| is_last).unwrap_or(0).max(start.incarnation.0);
+        self.report_unknown_loss(start, reason, since_ms, None);
         blocks.losses.note_lost_node(reason == LossReason::Session);
         if reason == LossReason::Session {
             for (name, messages) in &evidence.inventory {

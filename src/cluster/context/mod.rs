@@ -149,6 +149,11 @@ impl ClusterContext {
         change(Arc::make_mut(&mut self.roster.lock()))
     }
 
+    /// Returns whether a client has published with QoS 1 or 2 since the start.
+    pub(crate) fn has_had_publishes(&self) -> bool {
+        self.host.received_publishes() > 0
+    }
+
     /// Returns when this node has started.
     pub(super) fn started(&self) -> Instant {
         self.created

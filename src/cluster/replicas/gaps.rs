@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::Replicas;
+use crate::backlog::{LossReason, UnknownLoss};
 use crate::cluster::wire::custody::CustodyMessage;
 use crate::custody::{
     DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,
@@ -116,6 +117,27 @@ impl Replicas {
             && let Some(evidence) = self.evidence_about(&start.name).get(start)
         {
             self.context.report_incarnation_data_loss(start, evidence, DiskStateCompleteness::Missing);
+        }
+    }
+
+    /// Withdraws the notices that a start of this node has ended, if that start still runs, or has ended out of sight and
+    /// left its state on this disk.
+    pub(in crate::cluster) fn withdraw_own_notices(&self, now: Instant) {
+        let (me, unknown) = (self.context.name_of_node().as_str(), &self.context.blocks().losses.unknown);
+        if unknown.keys(|it| it.node == me).is_empty() {
+            return;
+        }
+        let running = Vec::from_iter(self.own.lock().incarnations.iter().map(|it| it.incarnation.0));
+        let restored = self.context.config.last_run.start.filter(|_| self.life.lock().is_restored());
+        let is_void = |notice: &UnknownLoss| {
+            let is_on_disk =
+                |start| notice.reason == LossReason::Isolated.label() && restored == Some(Incarnation(start));
+            notice.node == me
+                && notice.start.is_some_and(|start| running.contains(&start) || is_on_disk(start))
+        };
+        for notice in self.sets.withdraw_unknown_losses(is_void, now) {
+            tracing::info!("this node is back with its state, so the warning about its end is withdrawn");
+            tracing::debug!(target: "rumormq::custody", withdrawn = notice);
         }
     }
 

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use rumormq_gossip::{IncarnationId, NodeName, Stamp};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Stamp};
 
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
+use crate::backlog::LossReason;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::ForwardStreams;
 use crate::cluster::sets::ReplicatedSets;
@@ -51,13 +51,12 @@ pub(super) fn report_skipped_sessions_lost(
         claims
             .iter()
             .filter(|(client, _)| is_unclaimed(client))
-            .for_each(|(client, _)| report_lost_session(context, client));
+            .for_each(|(client, _)| report_lost_session(context, start, client));
     }
 }
 
 /// Reports as lost the persistent sessions of `starts`, incarnations of one node that no disk or replica covers.
-/// Sessions that another node has claimed since are skipped. Each session counts as one message, because no node knows
-/// how many it had. Returns whether any was reported.
+/// Sessions that another node has claimed since are skipped. Returns whether any was reported.
 pub(super) fn report_incarnation_sessions_lost(
     context: &ClusterContext,
     sets: &ReplicatedSets,
@@ -65,7 +64,7 @@ pub(super) fn report_incarnation_sessions_lost(
 ) -> bool {
     let mut lost = claims_of(sets, starts);
     lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
-    lost.keys().for_each(|client| report_lost_session(context, client));
+    lost.keys().for_each(|client| report_lost_session(context, &starts[0], client));
     !lost.is_empty()
 }
 
@@ -118,20 +117,34 @@ pub(super) fn notify_owners_of_lost_sessions(
     let own = by_owner.remove(&context.me()).unwrap_or_default();
     for (owner, claims) in &by_owner {
         for part in claims.chunks(CLAIMS_PER_MESSAGE_MAX) {
-            context.tell(owner, &CustodyMessage::LostClaims(part.to_vec()));
+            let message = match context.members_on_previous_release().contains(&owner.name) {
+                true => CustodyMessage::LostClaims(part.to_vec()),
+                false => CustodyMessage::LostClaimsOf(starts[0].name.clone(), part.to_vec()),
+            };
+            context.tell(owner, &message);
         }
     }
-    report_replaced_sessions_lost(context, &own)
+    starts.first().is_some_and(|of| report_replaced_sessions_lost(context, &of.name, &own))
 }
 
 /// Reports a lost session for each of these clients that has had to begin a new session on this node. `claims` has the
-/// claims of the lost sessions. Returns whether any was reported.
-pub(super) fn report_replaced_sessions_lost(context: &ClusterContext, claims: &[(String, Stamp)]) -> bool {
+/// claims of the lost sessions, which were on the node `of`. Returns whether any was reported.
+pub(super) fn report_replaced_sessions_lost(
+    context: &ClusterContext,
+    of: &NodeName,
+    claims: &[(String, Stamp)],
+) -> bool {
     let replaced: Vec<_> = claims
         .iter()
         .filter(|(client, lost)| context.host.is_unmerged_and_newer_than(client, *lost))
         .collect();
-    replaced.iter().for_each(|(client, _)| report_lost_session(context, client));
+    for (client, lost) in &replaced {
+        report_lost_session(
+            context,
+            &IncarnationId { name: of.clone(), incarnation: Incarnation(lost.ms()) },
+            client,
+        );
+    }
     !replaced.is_empty()
 }
 
@@ -139,9 +152,6 @@ fn claims_of(sets: &ReplicatedSets, starts: &[IncarnationId]) -> BTreeMap<String
     starts.iter().flat_map(|start| sets.persistent_sessions_of(start)).collect_map()
 }
 
-fn report_lost_session(context: &ClusterContext, client: &str) {
-    let exit = BacklogRemovalReason::PossibleLoss(LossReason::Session);
-    context
-        .blocks()
-        .note_messages_removed(exit, BacklogReceiver::Client(client), || CountedPublishIds::unnamed(1));
+fn report_lost_session(context: &ClusterContext, start: &IncarnationId, client: &str) {
+    context.report_unknown_loss(start, LossReason::Session, start.incarnation.0, Some(client));
 }

@@ -237,7 +237,15 @@ impl Replicas {
                 self.context.update_roster(|roster| starts.iter().for_each(|it| roster.handle_hearsay(it)))
             }
             CustodyMessage::LostClaims(claims) => {
-                _ = lost_sessions::report_replaced_sessions_lost(&self.context, &claims)
+                // A node of protocol 8 does not name the lost node, so the notice names the sessions' new owner.
+                lost_sessions::report_replaced_sessions_lost(
+                    &self.context,
+                    self.context.name_of_node(),
+                    &claims,
+                );
+            }
+            CustodyMessage::LostClaimsOf(of, claims) => {
+                lost_sessions::report_replaced_sessions_lost(&self.context, &of, &claims);
             }
             CustodyMessage::StartEnded(start, evidence) => self.gaps.note(start, evidence),
             CustodyMessage::SessionsLost(of) => {

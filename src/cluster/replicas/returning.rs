@@ -116,7 +116,7 @@ impl Replicas {
     /// has abandoned a CONNECT during the start must then not get Session Present on its next CONNECT.
     pub fn may_lack_sessions(&self, now: Instant) -> bool {
         match self.recovery_stage() {
-            RecoveryStage::Done => self.life.lock().has_just_lost_sessions(now),
+            RecoveryStage::Done => self.life.lock().retries_after_loss_end() > Some(now),
             _ => {
                 self.awaits_first_peer()
                     || self.context.roster().has_unknown_routes(self.context.name_of_node())
@@ -219,6 +219,7 @@ impl Replicas {
                 let (me, origins) = (context.me(), context.reachable().iter().map(origin_id_of).collect());
                 streams.inbound().note_reachable_at_recovery(&me, origins);
                 context.tell_all(&CustodyMessage::Settled);
+                transport.forget_starts_before(&me);
                 transport.announce(RECOVERY_STATUS_KEY, String::new());
             }
             LifecycleStep::Release(needs) => {
@@ -245,6 +246,7 @@ impl Replicas {
     fn report_lost_sessions(&self, found: RecoveredIncarnations, has_earlier_start: bool) {
         let (me, Replicas { context, sets, transport, .. }) = (self.context.me(), self);
         self.report_own_incarnation_losses();
+        sets.replicate_loss_report(clock::now());
         if !has_earlier_start {
             let last = found.taken.iter().chain(&found.stored).map(|start| start.incarnation.0).max();
             transport.announce(LAST_FOUND_INCARNATION_KEY, last.unwrap_or(1).to_string());

@@ -1,6 +1,6 @@
 //! The routes and claims of members that are down.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Element, IncarnationId, NodeName};
 
@@ -9,8 +9,9 @@ use super::interest::{
     ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, decode_route_key, is_non_persistent_route,
 };
 use super::replication::SetReplication;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
+use crate::backlog::LossReason;
 use crate::cluster::context::ClusterContext;
+use crate::machine::clock;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The most filters of a stopped member that are stored. With more, all messages wait for it after a restart.
@@ -76,18 +77,20 @@ impl SetReplication {
         }
     }
 
-    /// Reports a possible loss: other nodes have forgotten this node and dropped its routes, so its clients may have
-    /// missed messages. It counts as one message, because those nodes could not know that the clients were still
-    /// connected.
-    pub(super) fn report_loss_while_forgotten(&self, context: &ClusterContext) {
-        tracing::info!(node = %self.node.me(), "other nodes have forgotten this node, so it begins a new incarnation");
-        if self.routes_of(self.node.me()).next().is_some() {
-            let receiver = BacklogReceiver::Node(self.node.me().name.as_str());
-            context.blocks().note_messages_removed(
-                BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
-                receiver,
-                || CountedPublishIds::unnamed(1),
-            );
+    /// Reports that the clients of this node may have missed messages, because other nodes have forgotten it and dropped its
+    /// routes. By timeout and within `forward_buffer_age`, they do that only if a keeper has taken over its persistent
+    /// sessions, which then miss nothing.
+    pub(super) fn report_loss_while_forgotten(&self, is_by_timeout: bool, context: &ClusterContext) {
+        let (me, now_ms) = (self.node.me(), clock::cluster_ms());
+        tracing::info!(node = %me, "other nodes have forgotten this node, so it begins a new incarnation");
+        let since_ms = context.roster().apart_since_ms(now_ms).unwrap_or(me.incarnation.0);
+        let was_awaited = is_by_timeout
+            && Duration::from_millis(now_ms.saturating_sub(since_ms)) < context.config.forward.age;
+        let is_kept = |route: &Element| {
+            was_awaited && !is_non_persistent_route(route) && !route.key().starts_with(b"$share/")
+        };
+        if !self.routes_of(me).all(is_kept) {
+            context.report_unknown_loss(me, LossReason::Abandoned, since_ms, None);
         }
     }
 

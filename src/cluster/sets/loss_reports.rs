@@ -9,7 +9,8 @@ use std::time::Instant;
 use rumormq_gossip::{MemberState, Node};
 
 use super::{ACCESS_CONTROL_SET, ReplicatedSets};
-use crate::backlog::LossReport;
+use crate::backlog::{LossReport, UnknownLoss};
+use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::machine::clock;
 
 /// The most loss reports of one node, which has one for each incarnation. Further incarnations add to the last report.
@@ -19,6 +20,16 @@ impl ReplicatedSets {
     /// Adds this node's new message losses to its report in the replicated set, so that all nodes have them.
     pub fn replicate_loss_report(&self, now: Instant) {
         let (losses, me) = (&self.context.blocks().losses, self.context.me());
+        for (key, notice) in losses.unknown.take_unshared() {
+            let text = notice.text();
+            tracing::warn!(cause = notice.reason, "{text} `rumormq backlogs --seen` clears this warning");
+            self.context.events.note(NewClusterEvent { subject: EventSubject::Node, node: None, text });
+            self.write_access(
+                key.as_bytes(),
+                &serde_json::to_vec(&notice).expect("a notice is plain data"),
+                now,
+            );
+        }
         if losses.unshared().unseen.messages == 0 {
             return;
         }
@@ -50,6 +61,7 @@ impl ReplicatedSets {
     /// Clears, on all nodes, the loss reports that `shown_losses` adds up, and returns the number of their messages. A
     /// report that has grown meanwhile stays.
     pub fn clear_losses(&self, now: Instant) -> u64 {
+        self.withdraw_unknown_losses(|_| true, now);
         self.with_replication(now, |replication| {
             let mut sum = self.context.blocks().losses.take_unreplicated();
             for (key, report) in self.shown_reports(&replication.node) {
@@ -59,6 +71,23 @@ impl ReplicatedSets {
             }
             sum.unseen.messages
         })
+    }
+
+    /// Removes the notices of unknown losses that `is_void` accepts, on all nodes. Returns their keys.
+    pub(crate) fn withdraw_unknown_losses(
+        &self,
+        is_void: impl Fn(&UnknownLoss) -> bool,
+        now: Instant,
+    ) -> Vec<String> {
+        self.replicate_loss_report(now);
+        let keys = self.context.blocks().losses.unknown.keys(is_void);
+        for key in &keys {
+            self.with_replication(now, |replication| {
+                replication.node.write_next(ACCESS_CONTROL_SET, key.as_bytes(), &[], now);
+                self.pass_access_entry_to_broker(&replication.node, key.as_bytes());
+            });
+        }
+        keys
     }
 
     fn shown_reports(&self, node: &Node) -> BTreeMap<String, LossReport> {

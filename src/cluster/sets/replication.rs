@@ -420,10 +420,10 @@ impl SetReplication {
             Event::RestartLane { reason, after } => {
                 let node = self.node.me();
                 match reason {
-                    RestartReason::Forgotten => self.report_loss_while_forgotten(context),
+                    RestartReason::Forgotten => self.report_loss_while_forgotten(true, context),
                     // Other nodes have ended this very incarnation, because the operator has had it forgotten.
                     RestartReason::Outdone if after == node.incarnation => {
-                        self.report_loss_while_forgotten(context)
+                        self.report_loss_while_forgotten(false, context)
                     }
                     RestartReason::Outdone => tracing::warn!(
                         %node,

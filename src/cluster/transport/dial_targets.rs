@@ -137,8 +137,8 @@ impl ClusterTransport {
         }
     }
 
-    /// Returns whether the addresses of this node or of a member have changed a moment ago.
-    pub(crate) fn has_just_moved(&self, name: &NodeName, now: Instant) -> bool {
+    /// Returns whether a member is dialled again, because its addresses or those of this node have changed.
+    pub(crate) fn is_redial_due(&self, name: &NodeName, now: Instant) -> bool {
         self.locator.book().changed(name).is_some_and(|at| now < at + ADDRESS_CHANGE_REDIAL_PERIOD)
     }
 
@@ -151,7 +151,7 @@ impl ClusterTransport {
         now: Instant,
     ) -> Option<MemberDialTarget> {
         let address = Some(address);
-        let has_moved = self.has_just_moved(&incarnation_id.name, now);
+        let has_moved = self.is_redial_due(&incarnation_id.name, now);
         let heard_since = self.answers_since(incarnation_id);
         let (me, peer) =
             (&self.context.config.incarnation_id.name, self.context.peers.find(&incarnation_id.name));

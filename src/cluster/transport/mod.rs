@@ -122,7 +122,7 @@ impl ClusterTransport {
     }
 
     /// Notes that the file `identity` has to be written soon.
-    pub(super) fn note_identity_file_outdated(&self) {
+    pub(crate) fn note_identity_file_outdated(&self) {
         self.identity_changed.notify_one();
     }
 

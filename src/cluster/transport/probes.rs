@@ -57,6 +57,11 @@ impl ClusterTransport {
         self.membership.read().as_ref()?.health(member)
     }
 
+    /// Lets the starts before one that has recovered their state leave the membership.
+    pub(crate) fn forget_starts_before(&self, start: &IncarnationId) {
+        self.membership.read().iter().for_each(|membership| membership.forget_starts_before(start));
+    }
+
     /// Passes a round trip that was measured on a link to the membership's estimate of the network.
     pub(crate) fn handle_round_trip(&self, member: &IncarnationId, took: Duration) {
         self.membership

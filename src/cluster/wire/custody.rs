@@ -104,6 +104,8 @@ pub enum CustodyMessage {
     /// How an incarnation has ended, and which replica it had. It is sent for each known incarnation of the node in
     /// question.
     StartEnded(IncarnationId, crate::custody::IncarnationEvidence),
+    /// Like [`CustodyMessage::LostClaims`], with the node that is lost. It replaces that message from protocol 9 on.
+    LostClaimsOf(NodeName, Vec<(String, Stamp)>),
 }
 
 /// The reason why a node asks all others what they hold.

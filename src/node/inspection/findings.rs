@@ -1,5 +1,6 @@
 //! Says what is wrong with a cluster, and what to do about it. This module is pure.
 
+mod losses;
 mod members;
 
 use std::cmp::Reverse;
@@ -22,35 +23,48 @@ use crate::cluster::wire::TrafficPurpose;
 use crate::node::members::names::{NAMES_PER_SENTENCE_MAX, join_names};
 use crate::thin::{CollectBTree, SmallCodeSort};
 
-/// The drops that clients and access rules ask for: QoS 0 for a client that is offline, expiry, and denial.
-const INTENDED_DROP_REASONS: [&str; 3] = ["offline", "expired", "denied"];
-/// The drops of QoS 0 messages, for which there is no promise. They are a finding only while they go on.
-const QOS_0_DROP_REASONS: [&str; 4] = ["slow_consumer", "no_link", "link_full", "overtaken"];
 /// The age from which messages between live nodes are late, in seconds.
 pub(super) const INTER_NODE_LAG_WARNING_SECS: f64 = 5.0;
 
+/// What the answering node knows of the members, beyond their reports.
+#[derive(Default)]
+pub(super) struct MemberFacts {
+    /// The members of the previous release.
+    pub old: BTreeSet<NodeName>,
+    /// The stopped members for which nothing waits.
+    pub idle: BTreeSet<NodeName>,
+    pub unknown: Vec<crate::backlog::UnknownLoss>,
+}
+
 /// Returns one sentence about the cluster.
 pub(super) fn summary(view: &OverviewView) -> String {
-    let unheard = view.nodes.iter().filter(|node| node.report.is_none()).count();
-    match (view.findings.first(), view.nodes.len()) {
+    let running = || view.nodes.iter().filter(|node| node.state != MemberState::Stopped);
+    let unheard = running().filter(|node| node.report.is_none()).count();
+    let stopped = match view.nodes.len() - running().count() {
+        0 => String::new(),
+        count => format!(" Nothing waits for {}.", format_count_with_noun(count as u64, "stopped node")),
+    };
+    match (view.findings.first(), running().count()) {
         (Some(worst), _) => worst.text.clone(),
         (None, _) if unheard > 0 => {
             format!("Waiting for the answer of {}.", format_count_with_noun(unheard as u64, "node"))
         }
-        (None, 1) => "All is well: the node runs, and nothing is lost.".to_owned(),
-        (None, nodes) => format!("All is well: {nodes} nodes reach each other, and nothing is lost."),
+        (None, 1) => format!("All is well: the node runs, and nothing is lost.{stopped}"),
+        (None, nodes) => {
+            format!("All is well: {nodes} nodes reach each other, and nothing is lost.{stopped}")
+        }
     }
 }
 
 /// Returns the findings, the worst first. `revisions` has the one in force, and those that have lost. `secrets`
 /// describes the secrets that the one in force has written out. `apart` has the nodes of each site that reach each other
-/// only through another one. `old` has the members of the previous release.
+/// only through another one.
 pub(super) fn collect_health_findings(
     view: &OverviewView,
     revisions: &[Arc<ClusterConfigRevision>],
     secrets: &[String],
     apart: &BTreeMap<SiteName, BTreeSet<NodeName>>,
-    old: &BTreeSet<NodeName>,
+    members: &MemberFacts,
 ) -> Vec<Finding> {
     let mut found = HealthFindings { view, all: Vec::new() };
     for (site, nodes) in apart {
@@ -63,12 +77,13 @@ pub(super) fn collect_health_findings(
     found.add_stall_findings();
     found.add_path_findings();
     found.add_network_findings();
-    found.members();
+    found.members(&members.idle);
     found.add_convergence_findings();
     found.add_clock_findings();
     found.add_admission_findings();
     found.add_access_denial_findings();
-    found.add_loss_findings();
+    found.add_loss_findings(&members.unknown);
+    found.add_drop_findings();
     found.add_backlog_findings();
     found.add_replica_findings();
     found.add_session_move_findings();
@@ -79,7 +94,7 @@ pub(super) fn collect_health_findings(
         let advice = format!("All nodes and backups store it. Remove it, and apply the file again: {secret}");
         found.add(false, guide::SECRET, "The cluster's configuration has a secret.".to_owned(), &advice);
     }
-    if let Some(old) = join_names(old.iter().map(NodeName::as_str)) {
+    if let Some(old) = join_names(members.old.iter().map(NodeName::as_str)) {
         let advice = "Finish it soon. Until then, stop only one node at a time, and use no new settings.";
         found.add(
             false,
@@ -267,71 +282,6 @@ impl<'a> HealthFindings<'a> {
                 guide::ALL_DENIED,
                 "Access rules deny clients, and no message is delivered.".to_owned(),
                 advice,
-            );
-        }
-    }
-
-    fn add_loss_findings(&mut self) {
-        let certain =
-            self.sum(|it| it.unseen_losses.saturating_sub(it.possible_losses)).map(|sum| ("Lost", sum));
-        let possible = self.sum(|it| it.possible_losses).map(|sum| ("Possibly lost", sum));
-        let mut named = Vec::from_iter(self.reports().flat_map(|it| &it.losses));
-        named.small_code_sort_by_key(|it| Reverse(it.messages));
-        let texts = Vec::from_iter(
-            named.iter().map(|it| format!("{} for {:?} ({})", it.messages, it.receiver, it.reason)),
-        );
-        let receivers =
-            join_names(texts.iter().map(String::as_str)).map(|all| format!("{all}. ")).unwrap_or_default();
-        let meaning = match !named.is_empty()
-            && named.iter().all(|it| it.reason == crate::backlog::LossReason::Isolated.label())
-        {
-            true => "Nothing is lost unless clients could still publish to that node after it fell silent.",
-            false => "The log there names the receivers and the cause.",
-        };
-        let advice = &format!("{receivers}{meaning} `rumormq backlogs --seen` clears this warning.");
-        for (verdict, (lost, nodes)) in certain.into_iter().chain(possible) {
-            self.add(
-                true,
-                guide::LOSS,
-                format!("{verdict} on {nodes}: {}.", format_count_with_noun(lost, "acknowledged message")),
-                advice,
-            );
-        }
-        let unintended = |report: &NodeReport| {
-            report
-                .dropped
-                .clone()
-                .into_iter()
-                .filter(|(reason, _)| !INTENDED_DROP_REASONS.contains(&reason.as_str()))
-                .filter(|(reason, _)| {
-                    !QOS_0_DROP_REASONS.contains(&reason.as_str())
-                        || report.traffic.first().is_none_or(|it| it.dropped.contains_key(reason))
-                })
-                .collect::<Vec<_>>()
-                .into_iter()
-        };
-        if let Some((dropped, nodes)) = self.sum(|it| unintended(it).map(|(_, count)| count).sum()) {
-            let reason =
-                self.reports().flat_map(unintended).max_by_key(|(_, count)| *count).unwrap_or_default().0;
-            let advice = match reason.as_str() {
-                "slow_consumer" => {
-                    "Subscribers with QoS 0 were too slow: give them QoS 1, so that messages wait.".to_owned()
-                }
-                "bridge" => "One side of a bridge has refused them: the log there has the reason.".to_owned(),
-                "no_link" | "link_full" | "overtaken" => {
-                    "Messages with QoS 0 do not wait for a node that is down, unreachable or slow: publish with QoS 1."
-                        .to_owned()
-                }
-                _ => format!("Most have the reason {reason}: docs/reference/limits.md names the limit to raise."),
-            };
-            self.add(
-                false,
-                guide::DROPPED,
-                format!(
-                    "Dropped on {nodes} in the last hour: {}.",
-                    format_count_with_noun(dropped, "message")
-                ),
-                &advice,
             );
         }
     }
@@ -589,7 +539,7 @@ mod tests {
 
     fn sentence(nodes: Vec<NodeOverview>) -> String {
         let mut view = OverviewView { nodes, ..OverviewView::default() };
-        view.findings = collect_health_findings(&view, &[], &[], &BTreeMap::new(), &BTreeSet::new());
+        view.findings = collect_health_findings(&view, &[], &[], &BTreeMap::new(), &MemberFacts::default());
         summary(&view)
     }
 
@@ -623,7 +573,7 @@ mod tests {
             &[],
             &[],
             &BTreeMap::new(),
-            &BTreeSet::new(),
+            &MemberFacts::default(),
         )
     }
 

@@ -366,7 +366,18 @@ impl Inspection for ConsoleInspector {
     }
 
     fn invite(self: Arc<Self>, request: InvitationRequest) -> Later<Result<NewInvitationView, String>> {
-        Box::pin(async move { self.node.inviter.invite(request).await })
+        Box::pin(async move { self.node.inviter.invite(request, false).await })
+    }
+
+    fn invite_for_image(
+        self: Arc<Self>,
+        request: InvitationRequest,
+    ) -> Later<Result<NewInvitationView, String>> {
+        Box::pin(async move { self.node.inviter.invite(request, true).await })
+    }
+
+    fn is_invitation_for_image(&self, id: &str) -> bool {
+        self.node.broker.tables.invitation(id).is_some_and(|it| it.is_for_image)
     }
 
     fn revoke_invitation(&self, id: &str) -> bool {

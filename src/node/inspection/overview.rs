@@ -226,6 +226,8 @@ impl ConsoleInspector {
             dropped: self.recent_traffic(super::history::TRAFFIC_SAMPLES_MAX, &stats).dropped,
             traffic: [3, 30].map(|samples| self.recent_traffic(samples, &stats)).into(),
             other_cluster: cluster.transport.conflicts(LinkConfigConflict::OtherCluster, clock::now()),
+            merged_with: cluster.age.merged_with(clock::now()).map(|it| it.to_string()),
+            invitation_waits_for: self.node.inviter.waits_for(clock::now()).map(|it| it.to_string()),
             same_name: [
                 cluster.transport.conflicts(LinkConfigConflict::SameName, clock::now()),
                 status.names_in_conflict(),
@@ -337,7 +339,11 @@ impl ConsoleInspector {
             &self.node.broker.tables.revisions(),
             &in_force.common.literal_secrets(),
             &cluster.nodes_partitioned_within_site(),
-            &cluster.context.members_on_previous_release(),
+            &findings::MemberFacts {
+                old: cluster.context.members_on_previous_release(),
+                idle: cluster.idle_stopped_members(),
+                unknown: cluster.context.blocks().losses.unknown.by_node(),
+            },
         );
         findings::add_edge_findings(&mut view.findings, &self.node.broker.tables.edges());
         view.summary = findings::summary(&view);

@@ -42,6 +42,7 @@ entries! {
     NOT_JOINED: "config", "a-node-does-not-join";
     ALL_DENIED: "config", "access-rules-deny-all-traffic";
     OTHER_CLUSTER: "members", "a-node-is-in-another-cluster";
+    MERGED: "members", "two-clusters-have-merged";
     SAME_NAME: "members", "two-nodes-have-the-same-name";
     CLOCK: "clocks", "a-clock-is-wrong";
     BEHIND_NAT: "members", "nodes-behind-nat-have-no-link";

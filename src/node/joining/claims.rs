@@ -51,7 +51,13 @@ mod tests {
 
     #[test]
     fn a_claim_needs_room_beside_all_others_and_may_be_repeated_until_the_expiry() {
-        let record = InvitationRecord { secret: [0; 32], nodes: 2, expires_ms: 10, is_revoked: false };
+        let record = InvitationRecord {
+            secret: [0; 32],
+            nodes: 2,
+            expires_ms: 10,
+            is_revoked: false,
+            is_for_image: false,
+        };
         let set = |claims: &str| claims.chars().map(String::from).collect();
         for (granted, pending, now_ms, expected) in [
             ("b", "ab", 9, Ok(())),

@@ -3,7 +3,7 @@
 use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use ipnet::IpNet;
 use parking_lot::Mutex;
@@ -38,6 +38,9 @@ const TRACKED_GUESSING_ADDRESSES_MAX: usize = 4096;
 /// The longest wait until a change is on disk and on the other nodes.
 const INVITATION_REPLICATION_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// A new node that is refused for now has tried again within this time, unless it has given up.
+const REFUSED_NODE_RETRIES_WITHIN: Duration = Duration::from_secs(60);
+
 /// A member's side of invitations.
 pub(in crate::node) struct Inviter {
     broker: Arc<Broker>,
@@ -47,6 +50,8 @@ pub(in crate::node) struct Inviter {
     /// The invitation and the claim of each running decision. The limit of handshakes bounds them.
     pending: Mutex<Vec<Weak<(String, String)>>>,
     guesses: Mutex<ExpiringMap<IpNet, u32>>,
+    /// The member that may have revoked the last invitation which was shown, and when that was.
+    refused: Mutex<Option<(NodeName, Instant)>>,
 }
 
 impl Inviter {
@@ -58,14 +63,25 @@ impl Inviter {
         cookies: Arc<Cookies>,
     ) -> Arc<Inviter> {
         let guesses = Mutex::new(ExpiringMap::new(TRACKED_GUESSING_ADDRESSES_MAX, WhenFull::ReplaceEarliest));
-        let inviter =
-            Arc::new(Inviter { broker, cluster, configuration, cookies, pending: Mutex::default(), guesses });
+        let inviter = Arc::new(Inviter {
+            broker,
+            cluster,
+            configuration,
+            cookies,
+            pending: Mutex::default(),
+            guesses,
+            refused: Mutex::default(),
+        });
         inviter.cluster.transport.set_invitation_handler(Arc::<Inviter>::downgrade(&inviter));
         inviter
     }
 
-    /// Makes an invitation on all nodes.
-    pub async fn invite(&self, request: InvitationRequest) -> Result<NewInvitationView, String> {
+    /// Makes an invitation on all nodes. One for an image is honoured even if an unreachable member may have revoked it.
+    pub async fn invite(
+        &self,
+        request: InvitationRequest,
+        is_for_image: bool,
+    ) -> Result<NewInvitationView, String> {
         self.answer_with_cookies().await.map_err(|refusal| match refusal {
             JoinRefusal::Busy => "the cookie is being changed: try again in a moment",
             _ => "this node has no cookie as text to pass on: start it with --new-cluster, or with a file from `rumormq cookie`",
@@ -79,7 +95,8 @@ impl Inviter {
         let addresses = if addresses.is_empty() { self.addresses() } else { addresses };
         let invitation = Invitation::new(self.cluster.context.name().to_owned(), addresses)?;
         let (id, expires_ms) = (invitation.id(), clock::cluster_ms() + seconds * 1000);
-        let record = InvitationRecord { secret: invitation.key(), nodes, expires_ms, is_revoked: false };
+        let record =
+            InvitationRecord { secret: invitation.key(), nodes, expires_ms, is_revoked: false, is_for_image };
         let absent = self.cluster.requests.absent_members();
         if !absent.is_empty() {
             self.broker.tables.write_missed_invitation_row(
@@ -89,7 +106,7 @@ impl Inviter {
             );
         }
         self.broker.tables.write_invitation(&id, &record);
-        tracing::info!(id, nodes, seconds, "an invitation is made");
+        tracing::info!(id, nodes, seconds, is_for_image, "an invitation is made");
         Ok(NewInvitationView { id, invitation: invitation.to_text(), addresses: invitation.addresses })
     }
 
@@ -180,7 +197,10 @@ impl Inviter {
         let cookies = self.answer_with_cookies().await?;
         let record = self.broker.tables.invitation(id).ok_or(JoinRefusal::Expired)?;
         claims.judge(&claim, &record, clock::cluster_ms())?;
-        self.refuse_if_possibly_revoked(id, &silent)?;
+        if !record.is_for_image {
+            self.refuse_if_possibly_revoked(id, &silent)?;
+        }
+        *self.refused.lock() = None;
         self.broker.tables.use_invitation(id, &claim, request.node.to_string(), record.expires_ms);
         self.wait_stored_and_replicated().await;
         Ok(cookies)
@@ -195,7 +215,15 @@ impl Inviter {
         };
         let Some(member) = silent.iter().find(may_have_revoked) else { return Ok(()) };
         tracing::warn!(id, %member, "an invitation is not honoured, because a member that is down or unreachable may have revoked it: bring that member back, or make a new invitation");
+        *self.refused.lock() = Some((member.clone(), clock::now()));
         Err(JoinRefusal::MayBeRevoked)
+    }
+
+    /// Returns the unreachable member because of which a new node is being refused.
+    pub fn waits_for(&self, now: Instant) -> Option<NodeName> {
+        let (member, at) = self.refused.lock().clone()?;
+        let is_absent = self.cluster.context.is_member_responsive(&member) == Some(false);
+        (is_absent && now < at + REFUSED_NODE_RETRIES_WITHIN).then_some(member)
     }
 
     /// Notes a claim as pending until the result is dropped.

@@ -60,6 +60,8 @@ impl MetricsPage {
         self.counter("messages_replaced_total", help, blocks.latest_only.replaced());
         let help = "Lost messages that no operator has marked as seen.";
         self.gauge("unseen_losses", help, unseen_losses as f64);
+        let help = "Nodes that may have acknowledged messages which no other node has, unless an operator has seen that.";
+        self.gauge("unknown_losses", help, blocks.losses.unknown.by_node().len() as f64);
     }
 
     pub fn add_tracer_metrics(&mut self, tracer: &Tracer) {

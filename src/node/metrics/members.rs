@@ -102,7 +102,9 @@ impl MetricsPage {
                 "gossip_rejected_total",
                 "Peers and datagrams that were refused.",
                 &["reason"],
-                counters.rejected().by_reason().map(|(reason, count)| (vec![reason], count)),
+                (counters.rejected().by_reason())
+                    .chain([("too_many_members", counters.members_refused())])
+                    .map(|(reason, count)| (vec![reason], count)),
             );
             self.counter(
                 "gossip_restarts_total",

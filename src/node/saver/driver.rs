@@ -255,6 +255,10 @@ impl PersistenceDriver {
         let is_deferred = !is_wanted && !saving.is_urgent_for_keeper() && self.defer(&changes, clock::now());
         let CollectedSaveBatch { number, origins, waiting, stored, mut passed_on, is_passing, blocks } =
             saving;
+        let is_in_use = waiting.has_any() || origins.has_any() || self.cluster.context.has_had_publishes();
+        if is_in_use && self.broker.storage.gate.note_in_use() {
+            self.cluster.transport.note_identity_file_outdated();
+        }
         let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
             let has_sessions = self.scope == ReplicaScope::Sessions;
             let bytes = (!is_deferred).then(|| {

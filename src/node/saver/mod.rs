@@ -92,6 +92,7 @@ impl PersistenceHandle {
         if fsync == Some(Fsync::Always) {
             broker.storage.gate.require_disk_sync();
         }
+        broker.storage.gate.set_sync_while_unused(fsync == Some(Fsync::Interval));
         let (requests, asked) = mpsc::unbounded_channel();
         Ok(PersistenceHandle {
             requests,

@@ -79,7 +79,7 @@ impl<'a> Exits<'a> {
     /// Returns whether a node has announced that it had taken this message outside its cluster, since it last started empty.
     fn is_lost_unjoined(&self, message: &Message) -> bool {
         let history = self.history;
-        history.journal.losses().filter(|loss| loss.reason == "unjoined").any(|loss| {
+        history.journal.reports().filter(|loss| loss.reason == "unjoined").any(|loss| {
             let starts = history.incidents.iter().filter(|it| it.node == loss.node && starts_empty(it));
             let start = starts.map(|it| it.time.start).filter(|at| *at < loss.at).max().unwrap_or(0);
             message.sent.iter().any(|(at, connection)| {
@@ -327,7 +327,7 @@ impl Judge<'_> {
     /// Judges the losses that nodes have announced: each needs a cause, and the operator has to see it.
     pub(super) fn announcements(&mut self) {
         let history = self.history;
-        let causeless = history.journal.losses().filter(|loss| !self.excuses.may_announce(loss));
+        let causeless = history.journal.reports().filter(|loss| !self.excuses.may_announce(loss));
         let causeless = causeless.filter(|loss| !self.may_lack_end_of_copy(loss));
         let mut texts: Vec<_> = causeless.map(Exit::to_string).collect();
         // A report outlives its node, unless it is destroyed before it has spread.
@@ -345,6 +345,14 @@ impl Judge<'_> {
         let logged: u64 = lasting.map(|loss| loss.messages).sum();
         let shown: u64 = history.shown_losses.values().map(|(_, shown)| shown).sum();
         texts.extend((shown < logged).then(|| format!("the nodes show {shown} of {logged} losses")));
+        let notices =
+            history.journal.reports().filter(|it| !it.is_loss() && it.at < asked && it.node < BALANCER);
+        let hidden = notices.filter(|it| !is_unspread(it)).flat_map(|notice| {
+            let is_named = |node: &String| notice.notice.contains(&format!("/{node}#"));
+            let without = history.shown_unknown.iter().filter(move |(_, shown)| !shown.iter().any(is_named));
+            without.map(move |(node, _)| format!("n{node} does not show {notice}"))
+        });
+        texts.extend(hidden);
         self.findings.extend(texts.into_iter().map(|text| Finding {
             broken: Broken::Announced,
             device: None,

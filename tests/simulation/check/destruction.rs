@@ -29,7 +29,7 @@ impl Destruction {
         let down =
             history.incidents.iter().filter(|it| it.fault.ends_process() && lasting(it).contains(&self.at));
         let nodes = Vec::from_iter(down.map(|it| it.node).chain([self.node]));
-        let mut reports = history.journal.losses().filter(|it| it.publishes.is_empty() && it.at >= self.at);
+        let mut reports = history.journal.reports().filter(|it| it.publishes.is_empty() && it.at >= self.at);
         reports.any(|loss| match &*loss.kind {
             "client" => loss.receiver == history.client_id(device),
             "node" => nodes.iter().any(|node| name_of(*node).as_str() == loss.receiver),

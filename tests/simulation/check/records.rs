@@ -70,7 +70,9 @@ impl Judge<'_> {
         }
         let is_reported = |at, is_possible| {
             let reasons = if is_possible { ["isolated", "power"] } else { ["session", "damage"] };
-            history.journal.losses().any(|it| it.at <= at && reasons.contains(&&*it.reason))
+            history.journal.exits.iter().any(|it| {
+                (it.is_loss() || !it.notice.is_empty()) && it.at <= at && reasons.contains(&&*it.reason)
+            })
         };
         for &(at, on, _) in history.gaps.iter().filter(|(at, _, is_possible)| !is_reported(*at, *is_possible))
         {

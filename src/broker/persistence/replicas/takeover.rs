@@ -1,11 +1,12 @@
 //! Takes over the waiting messages and the wills of a lost node from its replica.
 
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::MutexGuard;
-use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 
 use super::PUBLISHED_WILLS_TABLE;
 use super::kept::HeldReplicas;
@@ -144,6 +145,17 @@ impl BrokerStorage {
             kept.advance(replica, ReplicaTakeoverStage::Used);
         }
         waiting.iter().map(|(_, it)| it.will.delay()).min()
+    }
+
+    /// Returns the topics of the retained wills in the replicas of all nodes but one.
+    pub(crate) fn replicated_will_topics(&self, except: &NodeName) -> BTreeSet<String> {
+        let (kept, now) = (self.replicas.lock(), crate::machine::clock::now());
+        let others =
+            kept.list().into_iter().filter(|it| it.head.of.name != *except).filter_map(|it| kept.get(it.id));
+        let wills = others
+            .flat_map(|it| it.numbered::<SavedWill>(WILLS_TABLE))
+            .filter_map(|(_, it)| it.will.into_pending(now));
+        wills.filter(|it| it.message.retain).map(|it| it.message.topic().to_owned()).collect()
     }
 
     /// Locks the replicas of other nodes' states.

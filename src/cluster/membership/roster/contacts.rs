@@ -14,6 +14,9 @@ use crate::thin::CollectBTree;
 /// The most addresses kept for a member in each of two lists: those that have worked, and untried ones.
 const MEMBER_ADDRESS_HINTS_MAX: usize = 4;
 
+/// The time for which a member that has fallen silent may still count as alive.
+const DEATH_NOTICED_WITHIN_MS: u64 = 30_000;
+
 #[derive(Clone, Debug)]
 pub(super) struct Contact {
     address: String,
@@ -21,6 +24,10 @@ pub(super) struct Contact {
     /// When the member was last met, by the monotonic clock. For members from before a restart, it is the start of this
     /// process, so that there is time to meet them again, or `None` if they had been missing for long by then.
     met: Option<Instant>,
+    /// Like `last_seen_ms`, but it does not advance while the member is only awaited.
+    heard_ms: u64,
+    /// The last gap in `heard_ms` that was long enough for one of the two nodes to forget the other.
+    absence_ms: Option<(u64, u64)>,
     hints: MemberDiscoveryHints,
 }
 
@@ -38,8 +45,28 @@ impl Contact {
                 ..MemberDiscoveryHints::default()
             });
             let is_recent = last_seen_ms == 0 || Duration::from_millis(last_ms - last_seen_ms) < search_for;
-            (name, Contact { address, last_seen_ms, met: is_recent.then_some(now), hints })
+            (
+                name,
+                Contact {
+                    address,
+                    last_seen_ms,
+                    met: is_recent.then_some(now),
+                    heard_ms: last_seen_ms,
+                    absence_ms: None,
+                    hints,
+                },
+            )
         })
+    }
+
+    /// Returns the beginning and the end of the member's present absence, or of one that has ended lately. A short one does
+    /// not count.
+    fn absence(&self, forget_after: Duration, now_ms: u64) -> Option<(u64, u64)> {
+        let is_long =
+            |since_ms: u64| Duration::from_millis(now_ms.saturating_sub(since_ms)) >= forget_after / 2;
+        is_long(self.heard_ms)
+            .then_some((self.heard_ms, now_ms))
+            .or(self.absence_ms.filter(|it| !is_long(it.1)))
     }
 
     pub fn renew(&mut self, now: Instant, now_ms: u64) {
@@ -73,8 +100,16 @@ impl Roster {
         }
         let contact = &mut self.members.entry(name.clone()).or_default().contact;
         let is_news = contact.as_ref().is_none_or(|before| before.address != address);
+        let absence_ms = contact.as_ref().and_then(|it| it.absence(self.times.forget_after, now_ms));
         let hints = contact.take().map(|it| it.hints).unwrap_or_default();
-        *contact = Some(Contact { address: address.to_owned(), last_seen_ms: now_ms, met: Some(now), hints });
+        *contact = Some(Contact {
+            address: address.to_owned(),
+            last_seen_ms: now_ms,
+            met: Some(now),
+            heard_ms: now_ms,
+            absence_ms,
+            hints,
+        });
         if self.members.len() > MULTI_SITE_MEMBERS_MAX {
             let outside = self.members.iter().filter(|(_, it)| it.starts.is_empty());
             let oldest =
@@ -133,6 +168,16 @@ impl Roster {
     /// Returns a member's further addresses, whether it was ever linked, and whether it has a data directory.
     pub fn hints(&self, name: &NodeName) -> Option<&MemberDiscoveryHints> {
         Some(&self.members.get(name)?.contact.as_ref()?.hints)
+    }
+
+    /// Returns about when a member was last alive, in milliseconds since 1970, and rather earlier.
+    pub fn last_heard_ms(&self, name: &NodeName) -> Option<u64> {
+        Some(self.members.get(name)?.contact.as_ref()?.heard_ms.saturating_sub(DEATH_NOTICED_WITHIN_MS))
+    }
+
+    /// Returns when the longest partition has begun that may have made members forget this node just now.
+    pub fn apart_since_ms(&self, now_ms: u64) -> Option<u64> {
+        self.contacts().filter_map(|(_, it)| Some(it.absence(self.times.forget_after, now_ms)?.0)).min()
     }
 
     /// Returns all addresses of a member, the most likely one first.

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use rumormq_gossip::NodeName;
+
 use super::{HealthFindings, guide, join_names};
 use crate::admin::view::{ClusterState, MemberState, NodeOverview, NodeReport};
 use crate::thin::CollectBTree;
@@ -12,6 +14,22 @@ impl HealthFindings<'_> {
         if let Some(twice) = self.join_reported_names(|it| &it.same_name) {
             let advice = "One of them probably runs from a copy of a data directory: stop it, and have it join with an empty one.";
             self.add(true, guide::SAME_NAME, format!("Two nodes have the same name: {twice}."), advice);
+        }
+        if let Some(with) = join_names(self.reports().filter_map(|it| it.merged_with.as_deref()).take(1)) {
+            let text = format!(
+                "In the last hour, two clusters with one name and cookie have merged. {with} is of the older one."
+            );
+            let advice = "If that was not intended, let the nodes of one leave, and give it its own cookie and cluster_name.";
+            self.add(false, guide::MERGED, text, advice);
+        }
+        if let Some(absent) = join_names(
+            self.reports().filter_map(|it| it.invitation_waits_for.as_deref()).collect_set().into_iter(),
+        ) {
+            let text = format!(
+                "A new node cannot join: {absent} is down or unreachable, and may have revoked its invitation."
+            );
+            let advice = "Bring that member back, forget it, or make a new invitation. One from `rumormq invite --image` is honoured meanwhile.";
+            self.add(false, guide::NOT_JOINED, text, advice);
         }
         let Some(hosts) = self.join_reported_names(|it| &it.other_cluster).filter(|_| !self.view.stranded)
         else {
@@ -26,8 +44,8 @@ impl HealthFindings<'_> {
             }
             _ => return,
         };
-        let advice = "A node that starts with new_cluster and an empty disk founds a second cluster. Empty its data directory, and \
-                      invite it. A node that has missed a change of the cookie needs only the invitation.";
+        let advice = "If the address has passed to a node of another cluster, that node is sound: bring the missing member back, or \
+                      forget it. If it is the member itself, it has lost its disk or missed a change of the cookie: invite it again.";
         self.add(true, guide::OTHER_CLUSTER, text, advice);
     }
 
@@ -50,7 +68,7 @@ impl HealthFindings<'_> {
         join_names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())
     }
 
-    pub(super) fn members(&mut self) {
+    pub(super) fn members(&mut self, idle: &BTreeSet<NodeName>) {
         if self.view.stranded {
             let advice = "It does not have the cluster's access rules, users and bans yet: start the other nodes, or correct --join.";
             self.add(
@@ -85,7 +103,11 @@ impl HealthFindings<'_> {
                 advice,
             );
         }
-        let stopped = Vec::from_iter(with(MemberState::Stopped).map(node_name_with_address));
+        let stopped = Vec::from_iter(
+            with(MemberState::Stopped)
+                .filter(|node| idle.iter().all(|it| it.as_str() != node.name))
+                .map(node_name_with_address),
+        );
         if let Some(stopped) = join_names(stopped.iter().map(String::as_str)) {
             self.add(
                 false,
