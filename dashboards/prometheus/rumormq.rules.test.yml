@@ -79,6 +79,8 @@ tests:
       - {series: 'rumormq_unseen_losses{cluster="c", node="n1@h"}', values: "0x10 5x30"}
       - {series: 'rumormq_unknown_losses{cluster="c", node="n1@h"}', values: "0x10 1x30"}
       - {series: 'rumormq_unknown_losses{cluster="c", node="n2@h"}', values: "0x10 1x30"}
+      - {series: 'rumormq_data_dir_failing{cluster="c", node="n1@h"}', values: "0x10 1x30"}
+      - {series: 'rumormq_data_dir_failing{cluster="c", node="n2@h"}', values: "0x40"}
       - {series: 'rumormq_backlog_bytes{cluster="c", node="n1@h", place="disk"}', values: "81x40"}
       - {series: 'rumormq_backlog_budget_bytes{cluster="c", node="n1@h", place="disk"}', values: "100x80"}
       - {series: 'rumormq_gossip_restarts_total{cluster="c", node="n1@h"}', values: "0x10 1x30"}
@@ -149,6 +151,14 @@ tests:
               summary: "A node has ended out of sight, and may have had messages that no other node has"
               description: "`rumormq status` names the node and the time. `rumormq backlogs --seen` clears this alert."
               runbook: "docs/guides/troubleshooting.md#a-loss-is-reported"
+      - eval_time: 4m
+        alertname: RumorMQDiskFailing
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, node: n1@h}
+            exp_annotations:
+              summary: "The disk of n1@h is full, fails or hangs"
+              description: The node refuses QoS 1 and 2 publishes for persistent sessions. Its log has the cause.
+              runbook: "docs/guides/troubleshooting.md#the-disk-is-full"
       - eval_time: 4m
         alertname: RumorMQBacklogsLarge
         exp_alerts:

@@ -173,6 +173,15 @@ groups:
           description: "`rumormq status` names the node and the time. `rumormq backlogs --seen` clears this alert."
           runbook: "docs/guides/troubleshooting.md#a-loss-is-reported"
 
+      - alert: RumorMQDiskFailing
+        expr: rumormq_data_dir_failing == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.node }} is full, fails or hangs"
+          description: The node refuses QoS 1 and 2 publishes for persistent sessions. Its log has the cause.
+          runbook: "docs/guides/troubleshooting.md#the-disk-is-full"
+
       - alert: RumorMQBacklogsLarge
         expr: rumormq_backlog_bytes / rumormq_backlog_budget_bytes > 0.8
         labels:

@@ -84,7 +84,7 @@ impl AuthnCallout {
         let now = clock::now();
         match self.cache.lock().find(&question, now) {
             Some(AuthnVerdict::Allow(identity))
-                if identity.ends_at().is_some_and(|at| at <= clock::wall()) => {}
+                if identity.ends_at().is_some_and(|at| at <= clock::latest_wall()) => {}
             Some(AuthnVerdict::Allow(identity)) => return Some(AccessVerdict::Known(identity)),
             Some(AuthnVerdict::Deny) => return Some(AccessVerdict::Denied(ConnectDenial::Service)),
             Some(AuthnVerdict::Ignore) => return None,
@@ -160,7 +160,7 @@ fn verdict(reply: CalloutReply, credentials: ClientCredentials<'_>) -> Result<Au
         .take()
         .map(|acl| AclClaimRules::parse(acl, subject).ok_or("the acl in its answer cannot be used"));
     let rules = rules.transpose()?;
-    let now = clock::wall();
+    let now = clock::latest_wall();
     let ends_at = fields.ends_at(now)?;
     if ends_at.is_some_and(|ends_at| ends_at <= now) {
         return Ok(AuthnVerdict::Deny);

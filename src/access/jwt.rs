@@ -229,7 +229,7 @@ impl JwtCheck {
         let exp = claims.exp.map(|exp| if exp >= JWT_EXP_MILLIS_THRESHOLD { exp / 1000.0 } else { exp });
         let ends_at = exp.map(|exp| UNIX_EPOCH.checked_add(Duration::try_from_secs_f64(exp).ok()?));
         let ends_at = ends_at.flatten();
-        if ends_at.is_some_and(|ends_at| ends_at <= clock::wall()) {
+        if ends_at.is_some_and(|ends_at| ends_at <= clock::latest_wall()) {
             return Err(JwtRejection::Expired);
         }
         Ok((claims, ends_at))

@@ -117,7 +117,7 @@ impl LossReport {
 }
 
 /// Reads a last field that an earlier format does not have.
-fn trailing_field_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+pub(super) fn trailing_field_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
     from: D,
 ) -> Result<T, D::Error> {
     Ok(T::deserialize(from).unwrap_or_default())

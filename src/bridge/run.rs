@@ -456,7 +456,7 @@ impl BridgeConnectionPair {
                     heard = clock::now();
                 },
                 progress = local.progress(read_local) => drop(progress.map_err(BridgeLocalSessionError::Lost)?),
-                () = tokio::time::sleep_until(due.unwrap_or(heard).into()), if due.is_some() => {}
+                () = tokio::time::sleep_until(clock::timer(due.unwrap_or(heard))), if due.is_some() => {}
                 _ = changes.changed() => {}
                 _ = pings.tick() => {
                     if read_remote && clock::since(heard) > keep_alive * 3 / 2 {

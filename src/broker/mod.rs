@@ -69,6 +69,7 @@ mod tables;
 pub(crate) mod tests;
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Instant;
 
 use crate::access::{AccessConfig, AccessControl};
@@ -148,6 +149,8 @@ pub struct Broker {
     /// Adds and removes the routes for this node's subscriptions.
     pub routing: Arc<Routing>,
     pub retained: Arc<RetainedMessages>,
+    /// The microseconds by which the cluster's time had moved at the last tick.
+    followed_move_us: AtomicI64,
     pub delayed: Arc<DelayedMessages>,
     /// Collects changes for the disk and the keeper, and holds the replicas of other nodes.
     pub storage: Arc<BrokerStorage>,
@@ -367,6 +370,7 @@ impl Broker {
             histories.clone(),
         ));
         Broker {
+            followed_move_us: AtomicI64::new(crate::machine::clock::moved_us()),
             corrector: delivery::MissedRetainedResender::new(router.clone(), delivery.clone()),
             edges: EdgeLinks::new(context.clone(), permissions.clone(), retained.clone()),
             context,
@@ -448,6 +452,7 @@ impl Broker {
     /// [idle](Broker::is_idle).
     pub fn handle_tick(&self, now: Instant) {
         let mut batch = FlushAndMetricsBatch::new(now);
+        self.follow_time();
         self.retained.tidy(now);
         self.context.tracer.tidy(now);
         self.context.top_topics.tidy(now);
@@ -471,6 +476,22 @@ impl Broker {
         batch.finish(&self.context.metrics);
         batch.end_turn();
         self.budgets.enforce_budgets(now);
+    }
+
+    /// Sets the deadlines again that are stored as times, if the cluster's time was set or a downtime has become known.
+    fn follow_time(&self) {
+        let (moved_us, downtime) =
+            (crate::machine::clock::moved_us(), self.context.blocks.clock.take_late_downtime());
+        if self.followed_move_us.swap(moved_us, Ordering::Relaxed) == moved_us && downtime.is_none() {
+            return;
+        }
+        self.context.blocks.clock.steps();
+        self.tables.reapply_bans();
+        self.sessions.reset_token_timers();
+        if let Some(downtime) = downtime {
+            self.retained.reset_expiries();
+            self.budgets.drop_expired_in(downtime);
+        }
     }
 
     /// Returns the interface through which the cluster calls this broker.

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_gossip::{IncarnationId, MemberState, NodeName};
+use rumormq_gossip::{IncarnationId, MemberState, NodeName, Observation, Status};
 
 use super::Cluster;
 use super::membership::{OverdueVerdict, Peer, Standing};
@@ -32,6 +32,7 @@ impl Cluster {
 
     pub(super) fn review_members(&self, now: Instant) {
         self.note_arrivals();
+        self.learn_of_stops(now);
         self.note_stops(now);
         let hold =
             self.context.update_roster(|it| it.handle_tick(self.context.started(), now, clock::cluster_ms()));
@@ -65,6 +66,26 @@ impl Cluster {
             && [ROUTES_SET, SESSION_CLAIMS_SET].iter().all(|it| self.sets.node().has_caught_up(*it))
         {
             self.context.update_roster(|roster| arrived.iter().for_each(|name| roster.handle_arrived(name)));
+        }
+    }
+
+    /// Marks the members as stopped whose keepers have recorded that. Gossip does not tell a new node of an old stop.
+    fn learn_of_stops(&self, now: Instant) {
+        let roster = self.context.roster();
+        for (start, _) in roster
+            .starts()
+            .filter(|(it, state)| matches!(state, None | Some(MemberState::Dead)) && !roster.was_live(it))
+        {
+            let end = self.sets.takeover_records(&start.name).get(&start.incarnation).map(|it| it.1);
+            if matches!(end, Some(IncarnationEnd::Stopped | IncarnationEnd::Empty)) {
+                let stop = Observation {
+                    replica: start.clone(),
+                    alive: false,
+                    status: Status::Stopped,
+                    heads: Default::default(),
+                };
+                self.sets.with_replication(now, |it| it.node.handle_verdict(stop, false, now));
+            }
         }
     }
 

@@ -88,9 +88,9 @@ impl PeriodicWorkWatch {
     /// Returns when the round should have begun.
     pub async fn pause(&mut self, busy: Duration, idle: Duration) -> Instant {
         let mut due = wakeups::next_aligned_tick(clock::now(), idle);
-        if timeout_at(due.into(), self.wait_until_active()).await.is_ok() {
+        if timeout_at(clock::timer(due), self.wait_until_active()).await.is_ok() {
             due = due.min(wakeups::next_aligned_tick(clock::now(), busy));
-            sleep_until(due.into()).await;
+            sleep_until(clock::timer(due)).await;
         }
         self.begin_round();
         due

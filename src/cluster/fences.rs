@@ -182,7 +182,7 @@ impl InFlightPublishFences {
         for peer in self.context.peers.all() {
             let last = peer.last_forward_sequence();
             let is_waiting = || peer.is_awaited() && peer.is_reachable() && !peer.stream().is_done(last);
-            peer.progress.wait_while(deadline.into_std(), is_waiting).await;
+            peer.progress.wait_while(crate::machine::clock::from_timer(deadline), is_waiting).await;
         }
     }
 

@@ -72,7 +72,16 @@ impl Cluster {
     /// Sets the cluster's time on this node from the known clock readings of the members.
     pub fn set_time_from_readings(&self) {
         let others = self.context.roster().all(clock::now()).len();
-        self.context.clock.decide(1 + others.max((!self.transport.is_cluster_of_one()).into()));
+        let members = 1 + others.max((!self.transport.is_cluster_of_one()).into());
+        if let Some(downtime) = self.context.clock.decide(members) {
+            tracing::info!(
+                seconds = downtime.length.as_secs(),
+                "the time is trusted now, so the node's downtime counts"
+            );
+            self.context.blocks().clock.handle_late_downtime(downtime);
+            // A link may be about to carry them.
+            self.streams.drop_expired_in(downtime);
+        }
     }
 
     /// Measures how far the members' clocks are [ahead](super::time::ClusterClock::largest_member_lead_us), where that is due, and
@@ -96,7 +105,7 @@ impl Cluster {
     async fn read_clock_of(&self, member: &IncarnationId, has_moved: bool) {
         let asked = clock::now();
         if let Some(Ok(reading)) = self.requests.ask_one(&GetTime { has_moved }, member.name.as_str()).await {
-            self.context.clock.handle_reading(&member.name, reading, clock::since(asked));
+            self.context.clock.handle_reading(member, reading, clock::since(asked));
         }
     }
 }

@@ -64,13 +64,13 @@ impl AsyncCondvar {
             if is_over() {
                 return;
             }
-            let _ = tokio::time::timeout_at(next_busy_tick(clock::now()).into(), notified).await;
+            let _ = tokio::time::timeout_at(clock::timer(next_busy_tick(clock::now())), notified).await;
         }
     }
 
     /// Waits while `is_waiting` holds, at most until `deadline`. Returns whether it has ceased to hold.
     pub async fn wait_while(&self, deadline: Instant, is_waiting: impl Fn() -> bool) -> bool {
-        tokio::time::timeout_at(deadline.into(), self.wait_until(|| !is_waiting())).await.is_ok()
+        tokio::time::timeout_at(clock::timer(deadline), self.wait_until(|| !is_waiting())).await.is_ok()
     }
 }
 
@@ -97,8 +97,7 @@ pub fn earliest<const N: usize>(deadlines: [Option<Instant>; N]) -> Option<Insta
 
 /// Sleeps until the next multiple of `period`, at which all tasks with this period wake together.
 pub async fn sleep_to_aligned_tick(period: Duration) {
-    let now = tokio::time::Instant::now();
-    tokio::time::sleep_until(next_aligned_tick(now.into_std(), period).into()).await;
+    tokio::time::sleep_until(clock::timer(next_aligned_tick(clock::now(), period))).await;
 }
 
 /// Polls `is_waiting` with growing pauses, at most until `deadline`. This is for rare waits that span many parts, such
@@ -107,7 +106,7 @@ pub async fn wait_while(deadline: Instant, is_waiting: impl Fn() -> bool) {
     let began = clock::now();
     while is_waiting() && clock::now() < deadline {
         let pause = (clock::since(began) / 8).clamp(BUSY_JOB_TICK_EVERY / 20, BUSY_JOB_TICK_EVERY);
-        tokio::time::sleep_until(deadline.min(clock::now() + pause).into()).await;
+        tokio::time::sleep_until(clock::timer(deadline.min(clock::now() + pause))).await;
     }
 }
 
@@ -120,9 +119,12 @@ pub async fn wait_unless_stalled<K: Ord, L: IntoIterator<Item = (K, u64)>>(
 ) -> bool {
     let (mut patience, mut event) =
         (ProgressDeadline::new(clock::now() + stall, stall), std::pin::pin!(event));
-    while tokio::time::timeout_at(patience.deadline().min(clock::now() + stall / 10).into(), &mut event)
-        .await
-        .is_err()
+    while tokio::time::timeout_at(
+        clock::timer(patience.deadline().min(clock::now() + stall / 10)),
+        &mut event,
+    )
+    .await
+    .is_err()
     {
         if !patience.lasts(left(), clock::now()) {
             return false;

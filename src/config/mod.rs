@@ -127,6 +127,9 @@ pub struct Config {
     /// How long retained QoS 0 messages may wait before they are written to `data_dir`. It does not apply if `fsync` is
     /// `always`. A crash loses these messages unless another node has them. A shorter time wears out flash memory sooner.
     pub qos0_write_interval: Duration,
+    /// Believe this machine's clock, although it is before the node's last run. Use it for one start, after the node has run with
+    /// a clock that was ahead.
+    pub trust_clock: bool,
 
     /// The address for other nodes: UDP for gossip and QUIC, and TCP, on the same port. An address other than loopback
     /// needs a cookie. Port 0 is any free one.
@@ -584,6 +587,7 @@ impl Default for Config {
             forward_buffer_age: Duration::from_secs(7 * 24 * 3600),
             forward_total_bytes: UNLIMITED,
             qos0_write_interval: Duration::from_secs(5),
+            trust_clock: false,
             backlog_memory: 0,
             backlog_disk: 0,
             backlog_overflow: BacklogOverflow::DropOldest,

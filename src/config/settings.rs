@@ -73,6 +73,13 @@ pub const SETTINGS: &[Setting] = &[
     ),
     text(
         Top,
+        "trust_clock",
+        "",
+        "Believe the machine's clock, although it is before the node's last run",
+        |c| &mut c.trust_clock,
+    ),
+    text(
+        Top,
         "log_level",
         "LEVEL",
         "Log level: off, error, warn, info, debug or trace; modules may have their own",

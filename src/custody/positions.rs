@@ -87,6 +87,8 @@ pub struct SessionCatchUpPositions {
     /// For each origin, the number below which publishes that arrive at this node are not for the session.
     had: BTreeMap<u64, u64>,
     recent: BTreeMap<u64, SkippedMessages>,
+    /// The origins that the session has read to the end, while it still reads others.
+    finished: BTreeSet<u64>,
     /// The origin whose reply with missed messages is being applied. It is cleared if the session learns of further
     /// missed messages, because the reply does not cover those.
     reading: Option<u64>,
@@ -325,6 +327,8 @@ impl SessionCatchUpPositions {
     pub fn rejoin(&mut self, origin: u64) {
         if !self.is_behind(origin) {
             self.had.remove(&origin);
+            self.finished.insert(origin);
+            self.finished.retain(|_| !self.parts.is_empty());
         }
     }
 
@@ -359,7 +363,9 @@ impl SessionCatchUpPositions {
         reached: &[(u64, u64)],
     ) -> (Vec<SessionCatchUpRange>, Vec<(u64, u64)>) {
         let mut had = self.had.clone();
-        let numbers = own.after.iter().map(|(origin, position)| (*origin, position.from));
+        // The next owner must not take these for new origins, and read them from the beginning.
+        let finished = self.finished.iter().filter(|_| !self.parts.is_empty()).map(|origin| (*origin, 0));
+        let numbers = own.after.iter().map(|(origin, position)| (*origin, position.from)).chain(finished);
         for (origin, number) in numbers.chain(reached.iter().copied()) {
             let had = had.entry(origin).or_default();
             *had = number.max(*had);

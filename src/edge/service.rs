@@ -63,7 +63,7 @@ pub async fn serve_edge_links(broker: Arc<Broker>, own: Option<watch::Receiver<E
     let mut due: Option<Instant> = None;
     loop {
         match due {
-            Some(due) => _ = tokio::time::timeout_at(due.into(), broker.edges.changed()).await,
+            Some(due) => _ = tokio::time::timeout_at(clock::timer(due), broker.edges.changed()).await,
             None => broker.edges.changed().await,
         }
         let Ok(turn) = spawn_blocking(move || (service.poll(), service)).await else { return };

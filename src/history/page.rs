@@ -99,14 +99,14 @@ impl HistoryPage {
     }
 
     /// Returns the page with all its stamps earlier by so many microseconds.
-    pub fn earlier_by(&self, shift: u64) -> HistoryPage {
+    pub fn shifted_by(&self, shift: i64) -> HistoryPage {
         let mut bytes = self.0.to_vec();
         let records = std::iter::successors(self.record_at(0), |(_, body)| self.record_at(body.end));
         for (at, stamp) in records
             .map(|(stamp, body)| (body.start - HISTORY_RECORD_HEADER_LEN, stamp))
             .chain(self.u64_at_offset(0).map(|after| (0, after)))
         {
-            bytes[at..at + 8].copy_from_slice(&stamp.saturating_sub(shift).to_le_bytes());
+            bytes[at..at + 8].copy_from_slice(&stamp.saturating_add_signed(shift).to_le_bytes());
         }
         HistoryPage(bytes.into())
     }

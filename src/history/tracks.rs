@@ -78,15 +78,27 @@ impl HistoryTracks {
         }
     }
 
-    /// Takes a track that lies in the future since the time was set back, with the microseconds by which it is ahead. This process
-    /// has recorded nothing before `earliest`. If a track would begin before that, the step is the mistake.
-    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryTrackPages>, u64)> {
-        let ahead = |moved: i64| (moved - self.moved).max(0) as u64;
-        let is_misdated = |(part, moved): &(Arc<HistoryTrackPages>, i64)| {
-            part.born > now && (earliest..=now).contains(&part.born.saturating_sub(ahead(*moved)))
+    /// Takes a track whose stamps are wrong, and returns it with the track that its records move to. That is one which lies in
+    /// the future since the time was set back, or with `was_behind` one from before the last step forward. This process has
+    /// recorded nothing before `earliest`. If a track would begin before that, the step is the mistake.
+    pub fn take_misdated(
+        &mut self,
+        earliest: u64,
+        was_behind: bool,
+        now: u64,
+    ) -> Option<(Arc<HistoryTrackPages>, HistoryTrackPages)> {
+        let born = |(part, moved): &(Arc<HistoryTrackPages>, i64)| {
+            part.born.saturating_add_signed(self.moved - moved)
         };
-        let (part, moved) = self.interrupted.remove(self.interrupted.iter().position(is_misdated)?);
-        Some((part, ahead(moved)))
+        let is_misdated = |it: &(Arc<HistoryTrackPages>, i64)| {
+            (it.0.born > now || was_behind && it.1 < self.moved) && (earliest..=now).contains(&born(it))
+        };
+        let at = self.interrupted.iter().position(is_misdated)?;
+        let from = self.interrupted[at].0.clone();
+        let to = HistoryTrackPages::begin(&from.history, from.recorder, born(&self.interrupted[at]));
+        // This step may be a mistake, too.
+        self.interrupted[at] = (Arc::new(to.clone()), self.moved);
+        Some((from, to))
     }
 
     /// Takes all new records.

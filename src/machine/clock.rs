@@ -7,10 +7,29 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use super::current_simulated_machine;
 
-/// Returns the time on the monotonic clock, which Tokio's timers use, too.
+/// Returns the time on the monotonic clock. Unlike the clock of Tokio's timers, it includes the time for which the machine
+/// has slept.
 #[inline]
 pub fn now() -> Instant {
-    tokio::time::Instant::now().into_std()
+    from_timer(tokio::time::Instant::now())
+}
+
+/// Converts a time for Tokio's timers. A timer that is set before a sleep fires late, so periodic work checks the deadlines
+/// of data.
+#[inline]
+pub fn timer(at: Instant) -> tokio::time::Instant {
+    at.checked_sub(slept()).unwrap_or(at).into()
+}
+
+/// Converts a time of Tokio's timers.
+#[inline]
+pub fn from_timer(at: impl Into<Instant>) -> Instant {
+    at.into() + slept()
+}
+
+#[inline]
+fn slept() -> Duration {
+    current_simulated_machine().map_or_else(super::sleep::slept, |machine| machine.slept())
 }
 
 /// Returns how much time has passed since `earlier`.
@@ -29,6 +48,11 @@ pub fn process_base_instant() -> Instant {
 /// those of certificates, are compared with it.
 pub fn wall() -> SystemTime {
     current_simulated_machine().map_or_else(SystemTime::now, |machine| machine.wall_clock())
+}
+
+/// Returns the later one of the wall clock and the cluster's time. Tokens have expired if they have by either.
+pub fn latest_wall() -> SystemTime {
+    wall().max(UNIX_EPOCH + cluster_time())
 }
 
 /// Returns the time of the cluster since 1970. All stamps, stored times and expiries go by it. It begins at the [`wall`] clock,
@@ -100,8 +124,9 @@ fn with_cluster_clock<T>(work: impl FnOnce(&ClusterClockState, Duration) -> T) -
         ClusterClockState { origin: OnceLock::new(), moved_us: AtomicI64::new(0) };
     let machine = current_simulated_machine();
     // A real process may have several runtimes, each with its own paused clock.
-    let (steady, now) =
-        machine.as_deref().map_or_else(|| (&STEADY, Instant::now()), |it| (it.cluster_clock_state(), now()));
+    let (steady, now) = machine
+        .as_deref()
+        .map_or_else(|| (&STEADY, Instant::now() + slept()), |it| (it.cluster_clock_state(), now()));
     let (at, time) = *steady.origin.get_or_init(|| (now, wall_since_unix_epoch()));
     work(steady, time + now.saturating_duration_since(at))
 }

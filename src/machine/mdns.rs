@@ -109,7 +109,7 @@ impl Mdns {
     pub async fn changed(&mut self) {
         if let Some(machine) = current_simulated_machine() {
             loop {
-                sleep_until(self.next_exchange.into()).await;
+                sleep_until(clock::timer(self.next_exchange)).await;
                 self.next_exchange = clock::now() + SIMULATED_MDNS_EXCHANGE_EVERY;
                 let heard = machine.exchange_services(&self.own);
                 if self.found != heard {
@@ -127,7 +127,7 @@ impl Mdns {
                 None => pending().await,
             }
         };
-        let settled = sleep_until(self.follows_until.unwrap_or_else(clock::now).into());
+        let settled = sleep_until(clock::timer(self.follows_until.unwrap_or_else(clock::now)));
         tokio::select! {
             next = next => match next {
                 Ok(events) => events.take(MDNS_FOUND_SERVICES_MAX).for_each(|event| self.handle_event(event)),

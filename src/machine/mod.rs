@@ -9,6 +9,7 @@ pub mod clock;
 pub mod files;
 mod hasher;
 pub mod mdns;
+mod sleep;
 pub mod socket;
 mod task;
 
@@ -31,6 +32,9 @@ pub type SimulatedFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 pub trait SimulatedMachine: Send + Sync {
     /// Returns when its process was started.
     fn started(&self) -> Instant;
+
+    /// Returns for how long it has slept since then. The clock of its runtime stands still meanwhile.
+    fn slept(&self) -> Duration;
 
     /// Returns the time on its wall clock.
     fn wall_clock(&self) -> SystemTime;
@@ -100,7 +104,14 @@ pub fn processor_time() -> Option<Duration> {
 pub fn boot_id() -> Option<String> {
     match current_simulated_machine() {
         Some(machine) => Some(machine.power_loss_count().to_string()),
-        None => Some(std::fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?.trim().to_owned()),
+        None => std::fs::read_to_string("/proc/sys/kernel/random/boot_id")
+            .map(|it| it.trim().to_owned())
+            .ok()
+            .or_else(|| {
+                // A sandbox may hide that file. The root of sysfs has the time at which it was first mounted.
+                let mounted = std::fs::metadata("/sys").ok()?.modified().ok()?;
+                Some(format!("sysfs-{}", mounted.duration_since(SystemTime::UNIX_EPOCH).ok()?.as_nanos()))
+            }),
     }
 }
 

@@ -83,7 +83,7 @@ impl ConnectionRateLimits {
         });
         if timer.as_mut().poll(cx).is_ready() {
             // `now` is the beginning of this turn. The next one sees whether the pause is over.
-            timer.as_mut().reset((clock::now() + RATE_LIMIT_PAUSE_MIN).into());
+            timer.as_mut().reset(clock::timer(clock::now() + RATE_LIMIT_PAUSE_MIN));
             cx.waker().wake_by_ref();
         }
         Poll::Pending

@@ -116,7 +116,7 @@ impl DrainDriver {
         let (mut last, mut may_go) = (clock::now(), 0.0);
         let mut ticks = tokio::time::interval(DRAIN_STEP_EVERY);
         loop {
-            let now = ticks.tick().await.into_std();
+            let now = clock::from_timer(ticks.tick().await);
             let drain_targets = self.cluster.handovers.drain_targets();
             let references =
                 if self.names_nodes { drain_targets.clone() } else { without_addresses(&drain_targets) };

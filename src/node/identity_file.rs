@@ -24,6 +24,8 @@ const IDENTITY_CHANGE_CHECK_EVERY: Duration = Duration::from_secs(1);
 
 /// The time after which the file is written again, so that the next start knows when the node has last run.
 const IDENTITY_FILE_REFRESH_MS: u64 = 300_000;
+/// The most earlier starts that the file lists.
+const REMEMBERED_STARTS_MAX: usize = 32;
 /// How far the clock may be behind the last start without a warning.
 const CLOCK_ROLLBACK_TOLERANCE_MS: u64 = 60_000;
 
@@ -73,6 +75,8 @@ impl StartIdentity {
         if last_run.time_ms == 0 {
             last_run.time_ms = members.peers.iter().map(|it| it.last_seen_ms).fold(last, u64::max);
         }
+        last_run.starts_here.extend((last > 0).then_some(Incarnation(last)));
+        last_run.starts_here.drain(..last_run.starts_here.len().saturating_sub(REMEMBERED_STARTS_MAX));
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = clock::cluster_ms();
         let incarnation = Incarnation(now.max(last.saturating_add(1)));
@@ -81,7 +85,7 @@ impl StartIdentity {
         {
             tracing::warn!(
                 behind_seconds = behind / 1000,
-                "the clock is behind this node's last start: check the clock (NTP)"
+                "the clock is before this node's last run, so the node does not go by it: check the clock (NTP); if it is right, start once with --trust-clock"
             );
         }
         StoredIdentity { node, incarnation, members, founded_ms, is_last, has_left: false, last_run }
@@ -236,6 +240,7 @@ impl IdentityWriterState {
                 time_ms: clock::cluster_ms(),
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
                 start: Some(me.incarnation),
+                starts_here: self.written.last_run.starts_here.clone(),
                 is_running: true,
                 unsynced_on: self.unsynced_on.clone().filter(|_| self.is_in_use()),
                 has_replica,

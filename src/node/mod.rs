@@ -313,6 +313,7 @@ impl Node {
         );
         let saver = Some(saver.await?);
         broker.budgets.report_downtime_losses(downtime);
+        cluster.context.clock.note_restored(downtime.put_off);
         broker.histories.note_unconfirmed_downtime(downtime.unconfirmed);
         let (bridges, common_bridges, bridge_states) = Bridges::new(
             &broker,
@@ -790,7 +791,14 @@ fn cluster_config(
         seeds: config.join.iter().map(ToString::to_string).collect(),
         remembered: start.members.clone(),
         is_diskless: config.data_dir.is_none(),
-        last_run: start.last_run.clone(),
+        last_run: crate::store::LastIncarnationState {
+            time_ms: start.last_run.time_ms.min(if config.trust_clock {
+                clock::cluster_ms()
+            } else {
+                u64::MAX
+            }),
+            ..start.last_run.clone()
+        },
         founded: start.founded_ms,
         was_last: start.is_last,
         keys,

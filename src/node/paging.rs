@@ -34,7 +34,7 @@ pub(super) async fn dispatch_group_backlogs(broker: Arc<Broker>, cluster: Arc<Cl
     let (shared, mut loads, mut next_review) = (&cluster.shared, JoinSet::new(), clock::now());
     loop {
         match shared.has_backlogs() {
-            true => _ = tokio::time::timeout_at(next_review.into(), shared.changed()).await,
+            true => _ = tokio::time::timeout_at(clock::timer(next_review), shared.changed()).await,
             false => shared.changed().await,
         }
         let (mut due, began) = (shared.take_due(), clock::now());

@@ -41,6 +41,7 @@ use crate::cluster::requests::EncodedRequest;
 use crate::cluster::sets::REPLICATED_SET_SPECS;
 use crate::cluster::sets::is_set_shown_in_status;
 use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
+use crate::custody::saver::DISK_STALLS_AFTER;
 use crate::machine::{clock, spawn};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
@@ -302,8 +303,16 @@ impl NodeView for NodeApiBackend {
         let (cluster, storage) = (self.cluster.clone(), self.broker.storage.clone());
         Box::pin(async move {
             // Otherwise a node that is alone, and is killed right after its answer, would take the change back.
-            let (_, watermark) =
+            let (is_stored, watermark) =
                 tokio::join!(storage.stored(ADMIN_CHANGE_STORE_TIMEOUT), cluster.sets.spread_access());
+            if !is_stored {
+                // After this time, each node that has the change has written it, or knows that its disk stalls.
+                tokio::time::sleep(DISK_STALLS_AFTER + ADMIN_CHANGE_STORE_TIMEOUT / 4).await;
+                while storage.is_disk_stalled()
+                    && !storage.is_disk_failing()
+                    && !storage.stored(ADMIN_CHANGE_STORE_TIMEOUT).await
+                {}
+            }
             Some(watermark)
         })
     }
@@ -316,7 +325,7 @@ impl NodeView for NodeApiBackend {
         self.inspector.node.configuration.update(None);
         crate::edge::end_revoked_edge_sessions(&self.broker);
         // A crash would undo a change that is not on the disk.
-        has_all && !self.broker.storage.is_disk_failing()
+        has_all && !self.broker.storage.is_disk_failing() && !self.broker.storage.is_disk_stalled()
     }
 
     fn reload(&self) -> Later<Option<ReloadAnswer>> {
@@ -466,6 +475,10 @@ impl NodeView for NodeApiBackend {
         }
         if !self.ready.load(Ordering::Acquire) {
             return Readiness::NotReady("the first synchronisation with a peer is not done".to_owned());
+        }
+        // A node with a full disk needs its subscribers, who make room.
+        if self.broker.storage.is_disk_broken() {
+            return Readiness::NotReady("the disk fails or hangs".to_owned());
         }
         if self.broker.intake.exceeded_limit() == Some("max_memory") {
             return Readiness::NotReady(

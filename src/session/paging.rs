@@ -129,6 +129,18 @@ impl Session {
         }
     }
 
+    /// Drops the queued messages in memory that have expired during a downtime, and returns them.
+    pub fn drop_expired_in(
+        &mut self,
+        downtime: crate::backlog::LateDowntime,
+        now: Instant,
+    ) -> CountedPublishIds {
+        let Some(queue) = self.queue.if_allocated() else { return CountedPublishIds::default() };
+        let expired = queue.take_if(|queued| downtime.has_ended(&queued.message, now));
+        expired.iter().for_each(QueuedMessage::consume);
+        expired.iter().map(|queued| queued.message.publish).collect()
+    }
+
     /// Removes the queued messages whose blocks no node has, and returns them.
     pub fn remove_lost(&mut self, blocks: &BlockStore) -> CountedPublishIds {
         self.queue.if_allocated().map(|queue| queue.backlog.remove_lost(blocks)).unwrap_or_default()

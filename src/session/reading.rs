@@ -40,6 +40,11 @@ pub struct PortableSessionPositions {
 }
 
 impl PortableSessionPositions {
+    /// Returns whether the session reads an origin, or has read it.
+    pub fn knows(&self, origin: u64) -> bool {
+        self.had.iter().any(|it| it.0 == origin) || self.parts.iter().any(|it| it.after.contains_key(&origin))
+    }
+
     /// Lets a session that is behind read further origins. `others` is given those that it knows.
     pub fn meet(&mut self, others: impl FnOnce(&BTreeSet<u64>) -> Vec<u64>) {
         if !self.parts.is_empty() {

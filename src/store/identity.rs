@@ -83,6 +83,9 @@ pub struct LastIncarnationState {
     pub disk_budget: Option<u64>,
     /// Its incarnation.
     pub start: Option<Incarnation>,
+    /// The latest starts with this directory, also those that have ended before they could write anything else.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub starts_here: Vec<Incarnation>,
     /// Whether it had not stopped yet.
     pub is_running: bool,
     /// The [boot](crate::machine::boot_id) of the machine, if it acknowledged messages before they were synced.

@@ -168,7 +168,7 @@ fn a_repeated_qos_2_publish_is_not_acknowledged_while_it_cannot_be_written() {
         script.nodes.world.run(500);
         script.nodes.world.disk(1).is_full = true;
         script.awaits("both attempts fail", 2 * SOON, |script| !script.nodes.world.is_running(publisher));
-        assert_eq!(status(script, 1, "backlogs"), ["The disk is full or fails on n1@127.0.1.1."]);
+        assert_eq!(status(script, 1, "backlogs"), ["The disk is full, fails or hangs on n1@127.0.1.1."]);
     });
 }
 

@@ -26,6 +26,7 @@
 mod addresses;
 mod alarms;
 mod backlogs;
+mod boots;
 mod boxes;
 mod bridges;
 mod check;
@@ -34,6 +35,7 @@ mod convergence;
 mod custody;
 mod decisions;
 mod device;
+mod disks;
 mod disturbances;
 mod edges;
 mod endings;

@@ -7,7 +7,7 @@ use crate::isolation::isolated;
 use crate::laws::{gets, leave_session, lost, publish, status, stop, unknown};
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
-use crate::world::{Contents, HostId, Millis};
+use crate::world::{Contents, EPOCH_MS, HostId, Millis};
 
 const MINUTE: Millis = 60_000;
 const HOUR: Millis = 60 * MINUTE;
@@ -211,12 +211,31 @@ fn a_non_persistent_subscriber_of_a_forgotten_node_makes_an_unknown_loss() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 2, |_| {});
         let _client = script.subscriber(2, "d", "t");
+        let cut_ms = EPOCH_MS + script.nodes.world.now();
         script.separate(&[2], &[1], true);
         script.nodes.world.run(HOUR + 5 * MINUTE);
         publish(script, 1, "t", 0..5);
         script.separate(&[2], &[1], false);
         script.awaits("the notice", 2 * MINUTE, |script| unknown(script, 1) == [(2, "abandoned".to_owned())]);
         assert_eq!(lost(script, ""), 0);
+        assert!(script.nodes.unknown_losses(1)[0].since_ms <= cut_ms, "the time covers the whole partition");
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_time_of_a_notice_does_not_depend_on_the_clock_of_the_lost_node() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        script.nodes.world.set_clock(3, 3 * HOUR as i64);
+        script.start(3);
+        script.nodes.world.run(MINUTE);
+        let cut_ms = EPOCH_MS + script.nodes.world.now();
+        script.nodes.world.power_off(3);
+        script.nodes.world.run(2 * MINUTE);
+        forget(script, 3);
+        script.awaits("the notice", 6 * SOON, |script| !unknown(script, 1).is_empty());
+        assert!((cut_ms - MINUTE..cut_ms).contains(&script.nodes.unknown_losses(1)[0].since_ms));
     });
 }
 
@@ -392,5 +411,67 @@ fn a_month_of_routine_work_leaves_no_trace() {
         assert!(after[3] < 1.1 * before[3], "{before:?} {after:?}");
         // A node and its replica each remember 16 of its starts, 64 ended streams, and those of the last day.
         assert!(after[1] < before[1] + 2.0 * (16.0 + 64.0 + 24.0), "{before:?} {after:?}");
+    });
+}
+
+/// Starts three nodes without data directories.
+fn diskless_cluster(seed: u64) -> Script {
+    let mut script = Script::new(seed, 0, |_| {});
+    script.nodes.have_disks = false;
+    (1..=3).for_each(|node| script.start(node));
+    script
+}
+
+fn replace(script: &mut Script, old: HostId, new: HostId) {
+    stop(script, old);
+    script.nodes.remove(old);
+    script.start(new);
+    script.nodes.world.run(2_000);
+}
+
+#[test]
+#[ignore = "slow"]
+fn delivered_messages_do_not_return_when_pods_are_replaced_and_then_restarted() {
+    isolated(|seed| {
+        let script = &mut diskless_cluster(seed);
+        let ids = ["a", "b", "c"];
+        (1..=3).zip(ids).for_each(|(node, id)| leave_session(script, node, id, "t"));
+        for node in 1..=3 {
+            replace(script, node, node + 3);
+            publish(script, node + 3, "t", 10 * node..10 * node + 10);
+        }
+        for (restarted, expected) in [(&[][..], 30), (&[5, 6, 4], 0)] {
+            for node in restarted {
+                stop(script, *node);
+                script.start(*node);
+                script.nodes.world.run(2_000);
+            }
+            script.nodes.world.run(SOON);
+            for id in ids {
+                let client = script.connect(4, lasting(id));
+                script.nodes.world.run(2_000);
+                assert_eq!(script.payloads(&client).len(), expected, "{id}");
+                script.nodes.world.kill(client.host);
+            }
+        }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn new_pods_do_not_take_one_for_dead_that_has_stopped_before_them() {
+    isolated(|seed| {
+        for (minutes, sessions) in [(1, 4), (40, 4), (40, 0), (62, 4)] {
+            let script = &mut diskless_cluster(seed);
+            script.start(4);
+            (1..=sessions)
+                .zip(["a", "b", "c", "d"])
+                .for_each(|(node, id)| leave_session(script, node, id, "t"));
+            stop(script, 4);
+            script.nodes.remove(4);
+            script.nodes.world.run(minutes * MINUTE);
+            (1..=3).for_each(|node| replace(script, node, node + 4));
+            is_green(script, &format!("{minutes} minutes with {sessions} sessions"), 2 * MINUTE);
+        }
     });
 }

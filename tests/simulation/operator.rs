@@ -47,7 +47,7 @@ pub enum Fault {
     OldDisk,
     /// It gets SIGTERM, and comes back with a flipped bit in its stored state.
     Damage,
-    /// It gets SIGSTOP.
+    /// It gets SIGSTOP. If its number is even, its machine sleeps instead.
     Pause,
     /// It gets SIGTERM and is started at once. When it is ready, the next node follows.
     RollingRestart,
@@ -508,6 +508,7 @@ impl Operator {
             .flat_map(|other| [(node, other), (other, node)]);
         match (fault, is_on) {
             (Fault::Pause, true) => world.pause(node),
+            (Fault::Pause, false) if node % 2 == 0 => world.wake(node),
             (Fault::Pause, false) => world.resume(node),
             (Fault::Cut | Fault::Unplug | Fault::CutFrom(_) | Fault::Split(_), _) => {
                 ways.for_each(|way| world.network().cut(way, is_on))

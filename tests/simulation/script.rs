@@ -293,10 +293,18 @@ impl Client {
 
     /// Like [`Client::send`], with a Message Expiry Interval.
     pub fn send_expiring(&self, topic: &'static str, payload: &'static str, secs: u32) {
+        self.send_with_expiry(topic, payload, secs, false);
+    }
+
+    pub fn retain_expiring(&self, topic: &'static str, payload: &'static str, secs: u32) {
+        self.send_with_expiry(topic, payload, secs, true);
+    }
+
+    fn send_with_expiry(&self, topic: &'static str, payload: &'static str, secs: u32, retain: bool) {
         let properties =
             PropertySet { message_expiry_interval_secs: Some(secs), ..PropertySet::EMPTY }.into();
         let publish =
-            Publish { properties, ..mqtt::publish(topic, payload, QoS::AtLeastOnce, PacketId::MIN) };
+            Publish { properties, retain, ..mqtt::publish(topic, payload, QoS::AtLeastOnce, PacketId::MIN) };
         assert!(
             self.orders.send(Order::Send(Packet::Publish(publish))).is_ok(),
             "the client is disconnected"

@@ -258,3 +258,32 @@ fn configure(config: &mut Config) {
         (vec![rumormq_gossip::seal::Cookie::new(COOKIE.as_bytes()).unwrap()], vec![file]);
     config.password_file = Some(Default::default());
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_withdrawal_beats_a_later_grant_that_did_not_know_of_it() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, configure);
+        assert!(revise(&mut script.nodes, 1, |_| grant_table("edges")));
+        script.nodes.world.run(SOON);
+        let right = |kind| Right { kind, name: format!("{kind:?}").to_lowercase(), is_withdrawn: false };
+        let mut rights = [User, Role, Enabled, Unbanned].map(right);
+        for _ in 0..3 {
+            rights.iter_mut().for_each(|it| it.set(script, 1, true));
+            script.nodes.world.run(SOON);
+            assert!(
+                rights.iter().all(|it| it.is_in_force(script, 3)),
+                "a grant that knows of the withdrawal wins"
+            );
+            script.separate(&[1, 2], &[3], true);
+            rights.iter_mut().for_each(|it| it.set(script, 3, false));
+            script.nodes.world.run(60_000);
+            rights.iter_mut().for_each(|it| it.set(script, 1, true));
+            script.separate(&[1, 2], &[3], false);
+            script.await_converged(6 * SOON);
+            rights
+                .iter()
+                .for_each(|it| assert!(NODES.iter().all(|node| !it.is_in_force(script, *node)), "{it:?}"));
+        }
+    });
+}

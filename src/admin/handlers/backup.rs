@@ -101,7 +101,7 @@ pub(in crate::admin) async fn restore(
     let (view, given) = (shared.view.clone(), page.clone());
     let restored = spawn_blocking(move || view.restore(&given)).await;
     if !access.is_empty() {
-        confirm_access(&shared.view).await;
+        confirm_access(&shared.view).await?;
     }
     let restored =
         restored.map_err(task_failure_error)?.map_err(|why| ApiError(StatusCode::CONFLICT, why))?;

@@ -46,7 +46,7 @@ pub(in crate::admin) async fn ban(
     ));
     let banned = shared.view.ban(&target, &ban);
     banned.map_err(|error| ApiError(StatusCode::CONFLICT, error.to_string()))?;
-    Ok(confirmed(&shared.view, BanView::of(&target, &ban)).await)
+    confirmed(&shared.view, BanView::of(&target, &ban)).await
 }
 
 pub(in crate::admin) async fn unban(
@@ -57,7 +57,7 @@ pub(in crate::admin) async fn unban(
     let target = target(given.client, given.user, given.address)?;
     requester.begins(&target);
     match shared.view.unban(&target) {
-        true => Ok(confirmed(&shared.view, UnbannedView { unbanned: target.to_string() }).await),
+        true => confirmed(&shared.view, UnbannedView { unbanned: target.to_string() }).await,
         false => Err(ApiError::not_found(format!("there is no ban of {target}"))),
     }
 }

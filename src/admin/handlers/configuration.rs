@@ -110,7 +110,7 @@ pub(super) async fn replace(
     let (applied, in_force) = revised.await??;
     let Some(in_force) = in_force else { return Ok(Json(AppliedView { missing: unchecked, ..applied })) };
     in_force.await;
-    let missing = confirm_access(&shared.view).await;
+    let missing = confirm_access(&shared.view).await?;
     Ok(Json(AppliedView { missing, ..applied }))
 }
 

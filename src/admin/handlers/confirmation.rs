@@ -3,6 +3,9 @@
 use std::sync::Arc;
 
 use axum::Json;
+use axum::http::StatusCode;
+
+use crate::admin::refusal::ApiError;
 
 use crate::admin::NodeView;
 use crate::admin::parameters::Scope;
@@ -11,19 +14,26 @@ use crate::admin::view::{Confirmed, Missing};
 use crate::thin::SmallCodeSort;
 
 /// Returns the answer to a request that has changed users or bans, when the nodes have confirmed the change.
-pub(in crate::admin) async fn confirmed<T>(view: &Arc<dyn NodeView>, change: T) -> Json<Confirmed<T>> {
-    Json(Confirmed { change, missing: confirm_access(view).await })
+pub(in crate::admin) async fn confirmed<T>(
+    view: &Arc<dyn NodeView>,
+    change: T,
+) -> Result<Json<Confirmed<T>>, ApiError> {
+    Ok(Json(Confirmed { change, missing: confirm_access(view).await? }))
 }
 
-/// Waits for the nodes to confirm the changes made so far. Returns the nodes that have not, sorted.
-pub(in crate::admin) async fn confirm_access(view: &Arc<dyn NodeView>) -> Vec<Missing> {
-    let Some(watermark) = view.spread_access().await else { return Vec::new() };
+/// Waits for the nodes to confirm the changes made so far. Returns the nodes that have not, sorted. Fails if none has.
+pub(in crate::admin) async fn confirm_access(view: &Arc<dyn NodeView>) -> Result<Vec<Missing>, ApiError> {
+    let Some(watermark) = view.spread_access().await else { return Ok(Vec::new()) };
     let NodeReplies { replies, mut missing } = ask(view, watermark, Scope::Cluster).await;
+    if !replies.is_empty() && replies.iter().all(|(_, is_enforced)| !is_enforced) {
+        let why = "no disk has the change, so a restart would undo it: it is in force for now; repair the disk, and check it then";
+        return Err(ApiError(StatusCode::SERVICE_UNAVAILABLE, why.to_owned()));
+    }
     let behind = replies.into_iter().filter(|(_, is_enforced)| !is_enforced);
     missing.extend(behind.map(|(node, _)| Missing {
         node,
         reason: "the change has not reached it yet, or its disk is full or fails".to_owned(),
     }));
     missing.small_code_sort();
-    missing
+    Ok(missing)
 }

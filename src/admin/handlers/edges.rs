@@ -30,7 +30,7 @@ pub(in crate::admin) async fn add(
         AddEdgeError::Invalid(reason) => ApiError::bad_request(reason),
         AddEdgeError::Exists | AddEdgeError::Full => ApiError(StatusCode::CONFLICT, error.to_string()),
     })?;
-    Ok(confirmed(&shared.view, AddedEdgeView { name: request.name, token }).await)
+    confirmed(&shared.view, AddedEdgeView { name: request.name, token }).await
 }
 
 pub(in crate::admin) async fn revoke(
@@ -41,7 +41,7 @@ pub(in crate::admin) async fn revoke(
     let Path(name) = name?;
     requester.begins(&name);
     match inspection::of(&shared.view)?.revoke_edge(&name) {
-        true => Ok(confirmed(&shared.view, RevokedEdgeView { name }).await),
+        true => confirmed(&shared.view, RevokedEdgeView { name }).await,
         false => Err(ApiError::not_found(format!("there is no edge {name:?}"))),
     }
 }

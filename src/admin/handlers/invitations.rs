@@ -49,7 +49,7 @@ pub(in crate::admin) async fn invite(
     let made =
         if image { node.invite_for_image(request) } else { node.invite(request) }.await.map_err(conflict)?;
     requester.is_about(format_args!("{} {terms}", made.id));
-    Ok(confirmed(&shared.view, made).await)
+    confirmed(&shared.view, made).await
 }
 
 pub(in crate::admin) async fn revoke(
@@ -60,7 +60,7 @@ pub(in crate::admin) async fn revoke(
     let Path(id) = id?;
     requester.begins(&id);
     match inspection::of(&shared.view)?.revoke_invitation(&id) {
-        true => Ok(confirmed(&shared.view, RevokedInvitationView { id }).await),
+        true => confirmed(&shared.view, RevokedInvitationView { id }).await,
         false => {
             Err(ApiError::not_found("there is no such invitation: `rumormq invite list` has the identifiers"))
         }

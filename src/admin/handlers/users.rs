@@ -57,14 +57,14 @@ pub(in crate::admin) async fn add(
     if edit.changes_rights() {
         let unknown_roles = change_all(&shared, &requester, vec![edit]).await?;
         let user = inspection::of(&shared.view)?.user(&name).unwrap_or_default();
-        return Ok(confirmed(&shared.view, UserDetailsView { unknown_roles, ..user }).await);
+        return confirmed(&shared.view, UserDetailsView { unknown_roles, ..user }).await;
     }
     let scram = edit.verifiers.iter().any(|verifier| ScramVerifier::is_meant(verifier));
     let password = edit.verifiers.iter().any(|verifier| !ScramVerifier::is_meant(verifier));
     requester.begins(audit_subject_of_user_edits(std::slice::from_ref(&edit)));
     shared.view.add_user(&name, edit.verifiers).map_err(UserEditError::User)?;
     let user = shared.view.inspection().and_then(|node| node.user(&name));
-    Ok(confirmed(&shared.view, user.unwrap_or_else(|| UserView { name, password, scram }.into())).await)
+    confirmed(&shared.view, user.unwrap_or_else(|| UserView { name, password, scram }.into())).await
 }
 
 pub(in crate::admin) async fn change(
@@ -88,7 +88,7 @@ pub(in crate::admin) async fn change(
     let unknown = edits.iter().filter(|edit| edit.verifiers.is_empty() && !node.has_password(&edit.name));
     let unknown_users = unknown.map(|edit| edit.name.clone()).collect();
     let unknown_roles = change_all(&shared, &requester, edits).await?;
-    Ok(confirmed(&shared.view, ChangedUsersView { users: count, unknown_roles, unknown_users }).await)
+    confirmed(&shared.view, ChangedUsersView { users: count, unknown_roles, unknown_users }).await
 }
 
 async fn change_all(
@@ -157,7 +157,7 @@ pub(in crate::admin) async fn remove(
     let Path(name) = name?;
     requester.begins(&name);
     match shared.view.remove_user(&name) {
-        true => Ok(confirmed(&shared.view, RemovedUserView { name }).await),
+        true => confirmed(&shared.view, RemovedUserView { name }).await,
         false => Err(ApiError::not_found(format!(
             "no user {name:?} was added; those in password files stay there"
         ))),

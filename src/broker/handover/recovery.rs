@@ -102,6 +102,7 @@ impl SessionInstaller {
             .iter()
             .filter(|(origin, position)| position.sequence == 0 && !starts.contains(origin))
             .map(|(origin, _)| *origin)
+            .filter(|origin| image.body.progress.positions.as_ref().is_none_or(|it| !it.knows(*origin)))
             .collect();
         let continued = match self.sessions.find(id) {
             Some(client) => self.merge_replica(&client, image, part),

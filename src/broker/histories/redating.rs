@@ -1,8 +1,9 @@
-//! Corrects the timestamps of history records that were made while the clock was ahead.
+//! Corrects the timestamps of history records that were made while the clock was wrong.
 //!
 //! For example, a node boots alone with its clock a year ahead, and records until other members correct its time. Those
 //! records would sort after all others for a year. So they move to a new track (sequence of records), with timestamps
-//! that are earlier by the correction.
+//! that are earlier by the correction. Likewise, the records of a node that has booted behind move forward, because a reader
+//! that began meanwhile would skip them.
 
 use std::sync::Arc;
 
@@ -13,7 +14,7 @@ use crate::history::{HistoryTrackPages, NextPage};
 /// meanwhile.
 const RESTAMPED_HISTORY_PAGES_PER_TICK: usize = 16;
 
-/// The progress of moving history records with timestamps in the future to a new sequence with corrected timestamps.
+/// The progress of moving history records with wrong timestamps to a new sequence with corrected timestamps.
 pub(super) struct HistoryTimestampRepair {
     from: Arc<HistoryTrackPages>,
     to: HistoryTrackPages,
@@ -22,13 +23,13 @@ pub(super) struct HistoryTimestampRepair {
 }
 
 impl Histories {
-    /// Corrects the timestamps of some of the records that were made while the clock was ahead. Called periodically.
+    /// Corrects the timestamps of some of the records that were made while the clock was wrong. Called periodically.
     pub(super) fn repair_future_timestamps(&self) {
         let mut redating = self.redating.lock();
         for _ in 0..RESTAMPED_HISTORY_PAGES_PER_TICK {
             *redating = redating.take().or_else(|| self.begin_timestamp_repair());
             let Some(HistoryTimestampRepair { from, to, reached }) = &mut *redating else { return };
-            let (shift, now) = (from.born - to.born, self.now());
+            let (shift, now) = (to.born as i64 - from.born as i64, self.now());
             match self.read_page_after(from, *reached) {
                 NextPage::Missing => return,
                 NextPage::End => {
@@ -38,7 +39,7 @@ impl Histories {
                 NextPage::Page(page, last) => {
                     *reached = last;
                     self.context.with_groups(|backlogs| {
-                        backlogs.import_page(to, page.earlier_by(shift), last - shift);
+                        backlogs.import_page(to, page.shifted_by(shift), last.saturating_add_signed(shift));
                         if backlogs.oldest_page(from).is_some_and(|it| it.last == last) {
                             backlogs.end_oldest_page(from, now);
                         }
@@ -51,17 +52,16 @@ impl Histories {
     }
 
     fn begin_timestamp_repair(&self) -> Option<HistoryTimestampRepair> {
-        let (earliest, now) = (self.context.cluster()?.context.clock.earliest_credible_time_us(), self.now());
-        let (from, shift) = self.context.with_groups(|backlogs| backlogs.take_misdated(earliest, now))?;
+        let clock = &self.context.cluster()?.context.clock;
+        let (earliest, was_behind, now) =
+            (clock.earliest_credible_time_us(), clock.has_corrected_boot(), self.now());
+        let (from, to) =
+            self.context.with_groups(|backlogs| backlogs.take_misdated(earliest, was_behind, now))?;
         tracing::info!(
             history = &*from.history,
-            seconds = shift / 1_000_000,
-            "records that were made while the time was ahead get earlier timestamps"
+            seconds = (to.born as i64 - from.born as i64) / 1_000_000,
+            "records that were made while the time was wrong get new timestamps"
         );
-        Some(HistoryTimestampRepair {
-            to: HistoryTrackPages::begin(&from.history, from.recorder, from.born - shift),
-            reached: from.born,
-            from,
-        })
+        Some(HistoryTimestampRepair { to, reached: from.born, from })
     }
 }

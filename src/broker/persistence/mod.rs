@@ -162,6 +162,8 @@ struct UnsavedChanges {
     collected: AtomicUsize,
     /// Whether the last batch could not be written.
     is_failing: AtomicBool,
+    /// Whether a write or a sync has run for seconds.
+    is_stalled: AtomicBool,
     /// Whether the volume is nearly full.
     is_short: AtomicBool,
 }
@@ -304,10 +306,30 @@ impl BrokerStorage {
         // Refuse publishes while the settings below change. Otherwise one could be acknowledged without waiting for the
         // disk.
         self.unsaved.is_failing.store(true, Ordering::Release);
-        self.context.cluster().inspect(|cluster| cluster.streams.lock_retention_pins().lacks_disk = !works);
+        self.let_origins_keep_forwards(!works || self.is_disk_stalled());
         self.gate.note_disk(works);
         self.gate_acks_on_saved_forwards();
         self.unsaved.is_failing.store(!works, Ordering::Release);
+    }
+
+    /// Notes whether a write or a sync has run for seconds. Other nodes then store their forwards themselves.
+    pub fn note_disk_stalled(&self, is_stalled: bool) {
+        self.unsaved.is_stalled.store(is_stalled, Ordering::Relaxed);
+        self.let_origins_keep_forwards(is_stalled || self.is_disk_failing());
+    }
+
+    fn let_origins_keep_forwards(&self, keeps: bool) {
+        self.context.cluster().inspect(|cluster| cluster.streams.lock_retention_pins().lacks_disk = keeps);
+    }
+
+    /// Returns whether a write or a sync has run for seconds.
+    pub(crate) fn is_disk_stalled(&self) -> bool {
+        self.unsaved.is_stalled.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether the disk fails or hangs although it has room.
+    pub(crate) fn is_disk_broken(&self) -> bool {
+        self.is_disk_failing() && (self.is_disk_stalled() || !self.unsaved.is_short.load(Ordering::Relaxed))
     }
 
     /// Sets whether clients learn of a change only when the keeper has it.
@@ -341,11 +363,11 @@ impl BrokerStorage {
         self.is_disk_failing() || self.unsaved.is_short.load(Ordering::Relaxed)
     }
 
-    /// Resolves when the present state is stored, or after `limit`.
-    pub async fn stored(&self, limit: Duration) {
+    /// Resolves when the present state is stored, or after `limit`. Returns whether it is stored.
+    pub async fn stored(&self, limit: Duration) -> bool {
         let (stored, is_stored) = tokio::sync::oneshot::channel();
         self.when_stored(Box::new(move || _ = stored.send(())));
-        let _ = tokio::time::timeout(limit, is_stored).await;
+        tokio::time::timeout(limit, is_stored).await.is_ok() && !self.is_disk_failing()
     }
 
     /// Blocks the thread until the present state is stored, for at most `limit`. Returns whether it is.

@@ -74,6 +74,7 @@ impl BrokerStorage {
     ) -> Result<RestoredEntryCounts, StoreError> {
         self.context.blocks.restore(state);
         let (clocks, mut restored) = (InstantWallConverter::read(), RestoredEntryCounts::default());
+        self.restore_clock_steps(state, &mut restored.unreadable)?;
         self.restore_access_entries(state, &mut restored, clocks)?;
         configure();
         self.restore_retained(state, &mut restored, clocks.now)?;
@@ -96,7 +97,6 @@ impl BrokerStorage {
         self.restore_stream_pins(state, &mut restored.unreadable)?;
         self.restore_sessions(install, state, &mut restored, clocks)?;
         self.replicas.restore(state, &mut restored.unreadable)?;
-        self.restore_clock_steps(state, &mut restored.unreadable)?;
         self.context.blocks.clock.set_baseline(clocks);
         self.restore_losses(state, &mut restored.unreadable)?;
         self.context.blocks.finish_restore();

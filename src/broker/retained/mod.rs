@@ -146,6 +146,25 @@ impl RetainedMessages {
         held.max(kept.ahead.stamp(topic.as_str().as_bytes())).unwrap_or_default()
     }
 
+    /// Returns the time by which an entry expires: steps of the clock since its publish do not count.
+    fn time_for(&self, entry: &Entry, time: HybridTime) -> HybridTime {
+        let skipped = self.context.blocks.clock.skipped_since(entry.stamp().ms());
+        HybridTime { stamp_ms: time.stamp_ms.saturating_sub(skipped), ..time }
+    }
+
+    /// Brings the expiries forward that a downtime has shortened.
+    pub(super) fn reset_expiries(&self) {
+        let (RetainedStore { topics, due, .. }, now) =
+            (&mut *self.kept.write(), crate::machine::clock::now());
+        let time = HybridTime { now, stamp_ms: crate::machine::clock::cluster_ms() };
+        for (at, place) in std::mem::take(due) {
+            let Some(held) = topics.at_mut(place) else { continue };
+            let at = expiry_of(&held.entry, self.time_for(&held.entry, time)).map_or(at, |it| it.min(at));
+            held.due = Some(at);
+            due.insert((at, place));
+        }
+    }
+
     /// Makes `entry` the retained message that subscribers find for its topic. An entry without a value clears the
     /// topic.
     pub fn show(&self, entry: &Entry, source: RetainedSource, time: HybridTime) {
@@ -155,7 +174,7 @@ impl RetainedMessages {
         if source == RetainedSource::Learned && !superseded {
             return;
         }
-        let former = kept.show(topic, entry, source, time);
+        let former = kept.show(topic, entry, source, self.time_for(entry, time));
         if source == RetainedSource::Learned && self.is_initial_sync_done() {
             let present = Some(entry).filter(|it| it.value().is_some());
             kept.lapses.handle_replicated_change(
@@ -395,13 +414,10 @@ impl RetainedStore {
             }
         };
         // An entry that is not a valid message clears the topic. Every node decides alike.
-        let Some(summary) = value::summary(entry) else {
+        if value::summary(entry).is_none() {
             return self.remove(former?);
-        };
-        let due = summary.lifetime.map(|lifetime| {
-            let ends_ms = entry.stamp().ms().saturating_add(lifetime.as_millis() as u64);
-            time.now + Duration::from_millis(ends_ms.saturating_sub(time.stamp_ms))
-        });
+        }
+        let due = expiry_of(entry, time);
         let former = former.and_then(|place| self.subtract_from_counts(place));
         let held = IndexedRetained { entry: entry.clone(), number, due, expired: false };
         self.bytes += retained_memory_bytes(&held.entry);
@@ -453,6 +469,11 @@ impl IndexedRetained {
     fn is_visible(&self, now: Instant) -> bool {
         !self.expired && self.due.is_none_or(|at| at > now)
     }
+}
+
+fn expiry_of(entry: &Entry, time: HybridTime) -> Option<Instant> {
+    let ends_ms = entry.stamp().ms().saturating_add(value::summary(entry)?.lifetime?.as_millis() as u64);
+    Some(time.now + Duration::from_millis(ends_ms.saturating_sub(time.stamp_ms)))
 }
 
 fn retained_memory_bytes(entry: &Entry) -> usize {

@@ -68,11 +68,21 @@ impl Sessions {
         self.timers.lock().pop(now)
     }
 
+    /// Sets the timers of all tokens again, because the cluster's time was set.
+    pub(in crate::broker) fn reset_token_timers(&self) {
+        for client in self.awake() {
+            let mut state = client.lock();
+            if state.record.timers.token.is_some() {
+                self.set_token_timer(&client, &mut state);
+            }
+        }
+    }
+
     /// Ends the client's connection when its token expires, unless the token is renewed before. Does nothing for
     /// clients without such a token.
     pub(crate) fn set_token_timer(&self, client: &Arc<Client>, state: &mut ClientState) {
         let Some(ends_at) = state.record.identity.ends_at() else { return };
-        let left = ends_at.duration_since(clock::wall()).unwrap_or_default();
+        let left = ends_at.duration_since(clock::latest_wall()).unwrap_or_default();
         // If the expiry is too far away for an `Instant`, the token gets no timer.
         let Some(due) = clock::now().checked_add(left) else { return };
         let timer = self.set_timer(due, SessionTimerKind::TokenExpiry, client);

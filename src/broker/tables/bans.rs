@@ -20,7 +20,7 @@ impl ClusterTables {
     /// There are as many bans as there may be.
     pub fn ban(&self, target: &BanTarget, ban: &Ban) -> Result<(), BansFull> {
         self.check_room_for_ban(target)?;
-        self.write(&format!("{BAN_KEY_PREFIX}{target}"), Some(ban));
+        self.write_withdrawal(&format!("{BAN_KEY_PREFIX}{target}"), Some(ban));
         tracing::info!(%target, reason = ban.reason, until_ms = ban.until_ms, "clients are banned");
         Ok(())
     }
@@ -81,13 +81,28 @@ impl ClusterTables {
 
     pub(super) fn apply_ban(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         let target = BanTarget::parse(row.name)?;
-        let ban = serde_json::from_slice::<Ban>(row.value).inspect_err(|_| self.bans.remove(&target)).ok()?;
+        let mut ban =
+            serde_json::from_slice::<Ban>(row.value).inspect_err(|_| self.bans.remove(&target)).ok()?;
+        // A step of the clock does not shorten a ban.
+        let skipped = self.context.blocks.clock.skipped_since(ban.since_ms);
+        (ban.since_ms, ban.until_ms) =
+            (ban.since_ms.saturating_add(skipped), ban.until_ms.map(|it| it.saturating_add(skipped)));
         let until_ms = ban.until_ms;
         if self.bans.get(&target).as_ref() != Some(&ban) {
             self.bans.insert(target.clone(), ban);
             self.new_bans.lock().push(target);
         }
         until_ms
+    }
+
+    /// Computes the ends of all bans again, because the clock was set.
+    pub(in crate::broker) fn reapply_bans(&self) {
+        let mut keys = self.backup_keys();
+        keys.retain(|key| key.starts_with(BAN_KEY_PREFIX));
+        for key in keys {
+            self.stored(&key)
+                .inspect(|(value, stamp)| self.handle_entry(key.as_bytes(), Some((value, *stamp))));
+        }
     }
 
     /// Drops an expired ban from this node's table. Its replicated key stays until the node that wrote it removes it.

@@ -35,8 +35,8 @@ pub(super) struct ClusterTableRow<'a> {
     pub stamp: Stamp,
 }
 
-/// The rule for which write to a key wins a conflict. Of two changes by operators, the later one always wins. A
-/// decision that must also beat later changes, such as the removal of an operator, has a key of its own.
+/// The rule for which write to a key wins a conflict. Of two changes by operators, the later one wins,
+/// unless the other is a [withdrawal](ClusterTables::write_withdrawal). The removal of an operator has a key of its own.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ConflictRule {
     /// The later write to a key wins, even if it imports a backup's value.

@@ -226,7 +226,10 @@ impl ClusterTables {
     fn replace_edge(&self, name: &str, record: &EdgeRecord) {
         let secrets = |entry: &RegisteredEdge| entry.enrolments.keys().cloned().collect::<Vec<_>>();
         let former = self.edges.edges.read().get(name).map(secrets);
-        self.write(&format!("{EDGE_KEY_PREFIX}{name}"), Some(record));
+        match record.token.is_empty() {
+            true => self.write_withdrawal(&format!("{EDGE_KEY_PREFIX}{name}"), Some(record)),
+            false => self.write(&format!("{EDGE_KEY_PREFIX}{name}"), Some(record)),
+        }
         for secret in former.into_iter().flatten() {
             self.write(&format!("{EDGE_KEY_PREFIX}{name}/{secret}"), None::<&EdgeEnrolmentRecord>);
         }

@@ -116,6 +116,15 @@ impl ClusterTables {
         self.write_encoded(key, &value.map(to_json).unwrap_or_default());
     }
 
+    /// Like [`ClusterTables::write`], for a change that takes access away. It wins against changes that did not know of it.
+    fn write_withdrawal(&self, key: &str, value: Option<&impl Serialize>) {
+        let value = value.map(to_json).unwrap_or_default();
+        match self.context.cluster() {
+            Some(cluster) => cluster.sets.write_withdrawal(key.as_bytes(), &value, clock::now()),
+            None => self.write_encoded(key, &value),
+        }
+    }
+
     fn write_encoded(&self, key: &str, value: &[u8]) {
         debug_assert!(ClusterTableSpec::of(key).is_some(), "{key} belongs to no table");
         match self.context.cluster() {

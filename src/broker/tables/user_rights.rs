@@ -134,7 +134,10 @@ impl ClusterTables {
         for (key, value) in edit.entries() {
             // Write a removal of roles even if this node knows none: they may have been given across a partition.
             let withdraws_roles = key.starts_with(USER_ROLES_KEY_PREFIX) && edit.verifiers.is_empty();
-            if value.is_some() || withdraws_roles || self.stored(&key).is_some() {
+            let disables = value.is_some() && split(&key).is_some_and(|it| it.0 == USER_DISABLED_KEY_SEGMENT);
+            if disables || withdraws_roles && value.is_none() {
+                self.write_withdrawal(&key, value.as_ref());
+            } else if value.is_some() || self.stored(&key).is_some() {
                 self.write(&key, value.as_ref());
             }
         }

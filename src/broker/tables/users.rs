@@ -111,7 +111,7 @@ impl ClusterTables {
             return false;
         }
         self.withdraw_rights(name, is_added && is_in_file);
-        self.write(&format!("{USER_KEY_PREFIX}{name}"), None::<&SavedUser>);
+        self.write_withdrawal(&format!("{USER_KEY_PREFIX}{name}"), None::<&SavedUser>);
         tracing::info!(name, "a user is removed on all nodes");
         true
     }

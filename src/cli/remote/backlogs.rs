@@ -36,6 +36,7 @@ impl BacklogsArgs {
             return print(&if self.client.json {
                 body
             } else {
+                super::ask::print_to_stderr("warnings of unknown losses are cleared, too");
                 format!("lost messages that are now marked as seen: {seen_losses}")
             });
         }

@@ -72,11 +72,11 @@ impl Cluster {
         if !self.transport.is_ready() {
             self.raise_incarnation(&gossip, me, now)?;
         }
-        if !self.context.clock.handle_reading(&theirs.name, hello.clock_reading(), handshake) {
+        if !self.context.clock.handle_reading(theirs, hello.clock_reading(), handshake) {
             self.context.clock.doubt();
         }
         // Settle the cluster's time first, so that the peer's timestamps are not checked against a wrong clock.
-        if !self.context.clock.is_confirmed() {
+        if self.context.clock.awaits_vote() {
             self.set_time_from_readings();
         }
         let dialled_by = if dialled { &me.name } else { &theirs.name };

@@ -150,7 +150,7 @@ pub async fn watch(
             peer.send_on_link(&link.incarnation_id, |out| append_small_frame(out, kind::WANT_QUIC, &()));
         }
         let due = link.pings.lock().poll_timeout();
-        let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;
+        let _ = tokio::time::timeout_at(clock::timer(due), link.wake_watch.notified()).await;
     }
 }
 

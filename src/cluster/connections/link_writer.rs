@@ -95,13 +95,13 @@ impl LinkWriter {
         mut sealer: Option<RecordSealer>,
     ) -> Result<(), LinkError> {
         let (link, mut frames, mut sealed) = (self.source.link.clone(), Vec::new(), Vec::new());
-        let mut probe = std::pin::pin!(sleep_until(link.started.into()));
+        let mut probe = std::pin::pin!(sleep_until(clock::timer(link.started)));
         loop {
-            let due = self.source.probes.due().map(tokio::time::Instant::from);
+            let due = self.source.probes.due().map(clock::timer);
             if let Some(due) = due.filter(|due| *due != probe.deadline()) {
                 probe.as_mut().reset(due);
             }
-            let ask_again = OptionFuture::from(self.ask_again.take().map(|at| sleep_until(at.into())));
+            let ask_again = OptionFuture::from(self.ask_again.take().map(|at| sleep_until(clock::timer(at))));
             tokio::select! {
                 Some(()) = ask_again => {}
                 () = link.wake.notified() => {}
@@ -326,7 +326,7 @@ impl LinkWriter {
             link.sent.add_write(content, piece.len());
             wan_link.counters.sent.fetch_add(piece.len() as u64, Ordering::Relaxed);
             if let Some(next) = next {
-                sleep_until(next.into()).await;
+                sleep_until(clock::timer(next)).await;
             }
         }
         if let Some(streams) = &self.streams

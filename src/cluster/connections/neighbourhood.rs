@@ -75,7 +75,7 @@ impl LocalNetworkView {
                 }
                 () = answers => {}
                 Ok(()) = self.changes.changed(), if discovers => {}
-                () = sleep_until(self.deadline.unwrap_or_else(clock::now).into()), if self.deadline.is_some() => {}
+                () = sleep_until(clock::timer(self.deadline.unwrap_or_else(clock::now))), if self.deadline.is_some() => {}
             }
             sleep(NETWORK_EVENT_DEBOUNCE).await;
             self.changes.mark_unchanged();

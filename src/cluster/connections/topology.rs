@@ -46,10 +46,10 @@ pub async fn follow_topology(cluster: Arc<Cluster>) {
             biased;
             _ = changes.changed() => {}
             () = transport.topology_due().notified() => {}
-            () = tokio::time::sleep_until(due.into()) => {}
+            () = tokio::time::sleep_until(clock::timer(due)) => {}
         }
         if clock::now() < rested {
-            tokio::time::sleep_until(rested.into()).await;
+            tokio::time::sleep_until(clock::timer(rested)).await;
         }
     }
 }

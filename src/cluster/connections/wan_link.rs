@@ -78,7 +78,7 @@ pub async fn watch(cluster: &Arc<Cluster>, wan_link: &Arc<WanLink>, dialled: boo
             _ => {}
         }
         let due = next_ping.min(silent_at).min(wakeups::next_aligned_tick(now, SITE_BACKLOG_MEASURE_EVERY));
-        let _ = tokio::time::timeout_at(due.into(), link.wake_watch.notified()).await;
+        let _ = tokio::time::timeout_at(clock::timer(due), link.wake_watch.notified()).await;
     }
 }
 

@@ -18,7 +18,10 @@ impl ClusterContext {
         since_ms: u64,
         client: Option<&str>,
     ) {
-        self.blocks().losses.unknown.note(start, reason, (since_ms, clock::cluster_ms()), client);
+        // A node that has started with its clock ahead has an incarnation in the future, which tells nothing.
+        let now_ms = clock::cluster_ms();
+        let since_ms = if since_ms > now_ms { 0 } else { since_ms };
+        self.blocks().losses.unknown.note(start, reason, (since_ms, now_ms), client);
         self.changes.note();
     }
 
@@ -40,7 +43,7 @@ impl ClusterContext {
         };
         // A later start of the node may have been heard of since.
         let is_last = self.roster().last_start(&start.name).as_ref() <= Some(start);
-        let since_ms = since_ms.filter(|_| is_last).unwrap_or(0).max(start.incarnation.0);
+        let since_ms = since_ms.filter(|_| is_last).unwrap_or(start.incarnation.0);
         self.report_unknown_loss(start, reason, since_ms, None);
         blocks.losses.note_lost_node(reason == LossReason::Session);
         if reason == LossReason::Session {

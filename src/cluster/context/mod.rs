@@ -116,7 +116,7 @@ impl ClusterContext {
             phase: AtomicU8::new(NodePhase::Starting as u8),
             trusted_ms: AtomicU64::new(u64::MAX),
             created: clock::now(),
-            clock: ClusterClock::new(config.last_run.time_ms),
+            clock: ClusterClock::new(config.last_run.time_ms, config.remembered.last_starts.clone()),
             reborn_at: Mutex::default(),
             standstill: Mutex::default(),
             numbers: AtomicU64::new(1),

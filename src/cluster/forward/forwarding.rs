@@ -182,10 +182,10 @@ impl ForwardStreams {
         counter.inc_by(dropped);
         if dropped > 0 {
             match left {
-                true => tracing::warn!(
+                true => tracing::info!(
                     peer = %peer.name(),
-                    dropped,
-                    "messages have waited for a node that has left the cluster or was forgotten, and only sessions that outlive it get them: check that nodes are drained before they leave"
+                    messages = dropped,
+                    "messages have waited for a node that has left the cluster or was forgotten, and only sessions that outlive it get them"
                 ),
                 false => tracing::warn!(
                     peer = %peer.name(),

@@ -64,6 +64,12 @@ impl ForwardStreams {
         self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks, steps));
     }
 
+    /// Drops from this node's own streams the forwards in memory that have expired during a downtime.
+    pub fn drop_expired_in(&self, downtime: crate::backlog::LateDowntime) {
+        let now = crate::machine::clock::now();
+        self.context.peers.all().iter().for_each(|peer| peer.stream().drop_expired_in(downtime, now));
+    }
+
     /// Drops at least this many bytes of the oldest forwards in the largest stream. Returns its destination and the
     /// forwards, or `None` if all streams are empty.
     pub fn drop_from_largest(&self, bytes: usize) -> Option<(NodeName, CountedPublishIds)> {

@@ -219,7 +219,7 @@ impl<'a> SessionFetchDriver<'a> {
         let (handovers, id) = (self.handovers, self.id);
         let deadline = clock::now() + handovers.context.session_move_timeout() / 2;
         if handovers.context.roster().is_any_recovering() {
-            let _ = timeout_at(deadline.into(), self.await_all_session_offers()).await;
+            let _ = timeout_at(clock::timer(deadline), self.await_all_session_offers()).await;
         }
         holders.extend(handovers.arrivals.take_offers_since(id, Stamp::default()));
         if !holders.is_empty() {

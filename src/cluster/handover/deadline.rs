@@ -88,7 +88,7 @@ impl HandoverStepDeadline {
         let mut work = std::pin::pin!(work);
         loop {
             match tokio::time::timeout_at(
-                self.at.min(clock::now() + FENCE_LIVENESS_CHECK_EVERY).into(),
+                clock::timer(self.at.min(clock::now() + FENCE_LIVENESS_CHECK_EVERY)),
                 &mut work,
             )
             .await

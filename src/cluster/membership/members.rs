@@ -14,10 +14,10 @@ use tokio::sync::mpsc;
 use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{
     AWAITED_KEEPERS_KEY, BACKLOGS_FULL_KEY, BLOCKS_DECLINED_FOR_NODES_KEY, CLUSTER_FOUNDED_AT_KEY,
-    DISKLESS_NODE_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, KEEPER_NAME_KEY, KNOWS_ALL_MEMBERS_KEY,
-    LAST_COMPLETE_REPLICA_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_DRAINING, NODE_STATUS_KEY, NODE_ZONE_KEY,
-    PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED, REPLICATION_WORK_LEFT_KEYS,
-    WILLS_KEEPER_KEY, read_origins,
+    DISKLESS_NODE_KEY, FAILING_DISK_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, KEEPER_NAME_KEY,
+    KNOWS_ALL_MEMBERS_KEY, LAST_COMPLETE_REPLICA_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_DRAINING,
+    NODE_STATUS_KEY, NODE_ZONE_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED,
+    REPLICATION_WORK_LEFT_KEYS, WILLS_KEEPER_KEY, read_origins,
 };
 use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
 use crate::custody::IncarnationEnd;
@@ -60,6 +60,8 @@ pub struct MemberInfo {
     pub work_left: [u64; 2],
     /// Whether the member is alive and has no room for backlogs; see [`BACKLOGS_FULL_KEY`].
     pub is_full: bool,
+    /// Whether the member's disk fails or hangs.
+    pub has_failing_disk: bool,
     /// The highest link protocol that it speaks, if it says so.
     pub protocol: Option<u16>,
     /// The origins whose undelivered messages this member sends in their place.
@@ -210,6 +212,7 @@ impl MemberTable {
             knows_all: text(KNOWS_ALL_MEMBERS_KEY).is_some(),
             is_full: observation.liveness == Liveness::Alive
                 && text(BACKLOGS_FULL_KEY).is_some_and(|it| !it.is_empty()),
+            has_failing_disk: text(FAILING_DISK_KEY).is_some_and(|it| !it.is_empty()),
             protocol: text(LINK_PROTOCOL_KEY).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF_ORIGINS_KEY).unwrap_or_default()),
             founded: text(CLUSTER_FOUNDED_AT_KEY).and_then(|time| time.parse().ok()),

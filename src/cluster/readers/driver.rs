@@ -98,7 +98,7 @@ pub async fn run_session_catch_up(readers: Arc<CatchUpReaders>) {
         let is_idle = driver.origins.is_empty() && behind == 0;
         match is_idle {
             true => woken.await,
-            false => drop(tokio::time::timeout_at(next_review.into(), woken).await),
+            false => drop(tokio::time::timeout_at(clock::timer(next_review), woken).await),
         }
     }
 }

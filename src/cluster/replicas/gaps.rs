@@ -165,6 +165,12 @@ impl Replicas {
             () if disk.last_batch_of(start).is_some() || [&config.incarnation_id, &me].contains(&start) => {
                 DiskStateCompleteness::Whole
             }
+            // It has found this state, and has ended before its first write. So it has acknowledged nothing.
+            () if last.starts_here.contains(&start.incarnation)
+                && disk.batches.iter().any(|it| it.0 < *start) =>
+            {
+                DiskStateCompleteness::Whole
+            }
             () => DiskStateCompleteness::Missing,
         });
     }

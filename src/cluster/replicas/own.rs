@@ -285,6 +285,11 @@ impl Replicas {
         {
             able.clear();
         }
+        let has_disk =
+            |it: &DrainTarget| !self.context.members.published_by(&it.incarnation_id).has_failing_disk;
+        if able.iter().any(has_disk) {
+            able.retain(has_disk);
+        }
         let is_apart = |target: &DrainTarget| {
             self.context.members.published_by(&target.incarnation_id).zone != self.context.config.zone
         };
@@ -320,6 +325,12 @@ impl Replicas {
             return Some(OwnKeeperState::Silent);
         }
         self.begin_replica(scope, chosen, present.is_some())
+    }
+
+    /// Tells the other nodes whether this node's disk works.
+    pub fn announce_disk(&self, works: bool) {
+        self.transport
+            .announce(crate::cluster::wire::FAILING_DISK_KEY, if works { "" } else { "1" }.to_owned());
     }
 
     /// Announces that the keeper of the sessions does not have everything any more.

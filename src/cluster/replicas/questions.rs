@@ -51,7 +51,7 @@ impl<'a> PeerQuestionRounds<'a> {
     /// Waits until the next round is due.
     pub async fn next_round(&mut self) {
         while let Some(end) = self.poll_pause() {
-            sleep_until(end.into()).await;
+            sleep_until(clock::timer(end)).await;
         }
     }
 
@@ -110,7 +110,7 @@ impl<'a> PeerQuestionRounds<'a> {
                 QuestionRoundStep::Repeat(nodes) => nodes.iter().for_each(send),
                 QuestionRoundStep::Wait(until) => {
                     let mut arrived = Vec::new();
-                    timeout_at(until.into(), arrivals.recv_many(&mut arrived, usize::MAX))
+                    timeout_at(clock::timer(until), arrivals.recv_many(&mut arrived, usize::MAX))
                         .await
                         .unwrap_or_default();
                     arrived.into_iter().for_each(|(from, answer)| self.rounds.handle_answer(from, answer));

@@ -167,7 +167,8 @@ impl InterNodeRequests {
             + 2 * (self.context.round_trip() + request.sink_rows_resend_timeout().unwrap_or_default());
         let mut members = self.members();
         members.retain(|name, _| is_asked(name));
-        let permit = timeout_at(deadline.into(), self.classes[request.class as usize].asking.acquire()).await;
+        let permit =
+            timeout_at(clock::timer(deadline), self.classes[request.class as usize].asking.acquire()).await;
         let (request, has_permit) = (&request, permit.is_ok());
         // Each member has a window of its own. If all answered at once, they would fill a slow network together.
         let network = self.transport.conditions();
@@ -250,7 +251,7 @@ impl InterNodeRequests {
                 biased;
                 body = &mut response => return body.ok().flatten().map(ByteBuf::into_vec).ok_or(NoResponseReason::Busy),
                 Ok(()) = changes.changed() => {}
-                () = sleep_until([repeat_at, give_up_at].into_iter().flatten().fold(deadline, Ord::min).into()) => {}
+                () = sleep_until(clock::timer([repeat_at, give_up_at].into_iter().flatten().fold(deadline, Ord::min))) => {}
             }
         }
     }

@@ -16,6 +16,11 @@ use crate::machine::clock;
 /// Longest time that an operator waits for a change, such as a ban, to reach other nodes.
 const ACCESS_REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// The stamps of withdrawals lie above those of any clock: this one is in the year 4199.
+const WITHDRAWAL_STAMPS_FROM: u64 = 1 << 62;
+/// A withdrawal's stamp exceeds the one that it replaces by more than the changes that other nodes can make meanwhile.
+const WITHDRAWAL_STAMP_LEAD: u64 = 1 << 24;
+
 /// A position in one node's changes to users, bans and the like. Other nodes can be checked for having reached it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AccessWatermark {
@@ -42,6 +47,19 @@ impl ReplicatedSets {
     pub fn write_access(&self, key: &[u8], value: &[u8], now: Instant) {
         self.with_replication(now, |replication| {
             replication.node.write(ACCESS_CONTROL_SET, key, value, clock::cluster_ms(), now);
+            self.pass_access_entry_to_broker(&replication.node, key);
+        });
+    }
+
+    /// Like [`ReplicatedSets::write_access`], for a change that takes access away. It beats each grant that was made without knowing
+    /// of it, whatever the clocks say. A grant that knows of it gets the next stamp, and wins.
+    pub fn write_withdrawal(&self, key: &[u8], value: &[u8], now: Instant) {
+        self.with_replication(now, |replication| {
+            let known = replication.node.latest(ACCESS_CONTROL_SET, key).map_or(0, |it| it.entry.stamp().0);
+            let stamp = WITHDRAWAL_STAMPS_FROM
+                .saturating_add(Stamp::at_ms(clock::cluster_ms()).0)
+                .max(known.saturating_add(WITHDRAWAL_STAMP_LEAD));
+            replication.node.restore(ACCESS_CONTROL_SET, key, Some(value), Stamp(stamp), now);
             self.pass_access_entry_to_broker(&replication.node, key);
         });
     }

@@ -136,7 +136,7 @@ impl ReplicatedSets {
     /// Waits until the sets have work to do, at the latest until `latest`.
     pub(super) async fn wait_for_work(&self, latest: Instant) {
         let due = self.replication.lock().plan(latest);
-        let _ = tokio::time::timeout_at(due.into(), self.due_earlier.notified()).await;
+        let _ = tokio::time::timeout_at(clock::timer(due), self.due_earlier.notified()).await;
     }
 
     /// Returns the next gossip message for a WAN link, of the urgent or of the other sets. A replaced link gets none:

@@ -9,6 +9,8 @@
 //! | in its HELLO | a link opens, and before a node restores its state after a downtime (`transport::clock_check`) |
 //! | on request (`timekeeping`) | clocks differ, a member's time has moved, and every hour |
 
+mod boot;
+mod trust;
 mod vote;
 
 use std::collections::BTreeMap;
@@ -16,10 +18,13 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_gossip::NodeName;
+use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
+use crate::backlog::LateDowntime;
 use crate::machine::clock;
+use boot::UncountedDowntime;
+use trust::ClockTrust;
 pub(super) use vote::CLOCK_VOTERS_MAX;
 use vote::{ClockBallot, SAME_TIME_TOLERANCE_US, vote};
 
@@ -50,6 +55,7 @@ pub struct ClockReading {
 pub struct ClockState {
     /// The milliseconds by which the node's wall clock is ahead of its cluster time.
     pub wall_offset_ms: i64,
+    /// Whether the wall clock has no vote.
     is_unsettled: bool,
     is_confirmed: bool,
 }
@@ -61,6 +67,8 @@ pub struct ClusterClock {
     known: Mutex<KnownClocks>,
     /// The cluster's time when this node has last run, in microseconds since 1970.
     last_run_us: u64,
+    /// The starts of the members at that time. One that still runs is a *witness* of this node's downtime.
+    former_members: Vec<IncarnationId>,
     /// The cluster's time when this incarnation started, in microseconds since 1970.
     started_us: u64,
     /// Whether the members have to be asked for their clocks.
@@ -78,6 +86,15 @@ struct KnownClocks {
     wall_steps: (i64, Option<Instant>),
     /// The last offset of the wall clock that was too large, in microseconds, and when it was seen.
     wrong: Option<(i64, Instant)>,
+    trust: ClockTrust,
+    /// Whether this node has had the confirmed time of a witness.
+    has_witness: bool,
+    /// The time before which the wall clock has no vote, in microseconds since 1970: the last run, unless members have
+    /// corrected that.
+    floor_us: u64,
+    downtime: Option<UncountedDowntime>,
+    /// The [`clock::moved_us`] after the last step that has corrected this node's boot.
+    boot_corrected_to: Option<i64>,
 }
 
 #[derive(Debug)]
@@ -86,15 +103,22 @@ struct MemberClock {
     /// The microseconds by which the member's time was ahead in the previous reading. A slow answer understates that,
     /// so the greater of the last two readings counts.
     former_lead: i64,
+    is_witness: bool,
     at: Instant,
 }
 
 impl ClusterClock {
-    pub(super) fn new(last_run_ms: u64) -> ClusterClock {
-        let (known, is_in_doubt, has_moved, lead_us) = Default::default();
+    /// Creates the view of a starting node, and moves its time forward to its last run if it is before that.
+    pub(super) fn new(last_run_ms: u64, former_members: Vec<IncarnationId>) -> ClusterClock {
+        let (is_in_doubt, has_moved, lead_us) = Default::default();
+        let last_run_us = last_run_ms.saturating_mul(1000).min(PLAUSIBLE_UNIX_MICROS_MAX);
+        let after_last_run = clock::cluster_us() as i64 - last_run_us as i64;
+        clock::move_cluster_time((-after_last_run).max(0));
+        let trust = ClockTrust::of_new_clock(after_last_run);
         ClusterClock {
-            known,
-            last_run_us: last_run_ms.saturating_mul(1000).min(PLAUSIBLE_UNIX_MICROS_MAX),
+            known: Mutex::new(KnownClocks { trust, floor_us: last_run_us, ..KnownClocks::default() }),
+            last_run_us,
+            former_members,
             started_us: clock::cluster_us(),
             is_in_doubt,
             has_moved,
@@ -116,7 +140,7 @@ impl ClusterClock {
     /// from this node's. An implausible reading is ignored.
     pub(super) fn handle_reading(
         &self,
-        from: &NodeName,
+        start: &IncarnationId,
         ClockReading { time_us, state }: ClockReading,
         age: Duration,
     ) -> bool {
@@ -125,6 +149,7 @@ impl ClusterClock {
         {
             return true;
         }
+        let (from, is_witness) = (&start.name, self.former_members.contains(start));
         let (mut known, at) = (self.known.lock(), clock::now());
         let least = time_us as i64 - clock::cluster_us() as i64;
         // Only the part of a clock difference that network delay cannot explain is counted.
@@ -137,23 +162,41 @@ impl ClusterClock {
         };
         let former_lead =
             known.members.get(from).map_or(0, |it| it.ballot.time).min(time + age.as_micros() as i64);
-        known.members.insert(from.clone(), MemberClock { ballot, former_lead, at });
+        known.members.insert(from.clone(), MemberClock { ballot, former_lead, is_witness, at });
         known.members.retain(|_, it| at < it.at + CLOCK_READING_RETENTION);
         self.lead_us.store(known.largest_lead_us(), Relaxed);
         time.unsigned_abs() <= SAME_TIME_TOLERANCE_US
     }
 
     /// Votes on the cluster's time with the recent clock readings, and adjusts this node's time. `members` is the size
-    /// of the cluster, including members that are down.
-    pub(super) fn decide(&self, members: usize) {
+    /// of the cluster, including members that are down. Returns the downtime that has become known.
+    pub(super) fn decide(&self, members: usize) -> Option<LateDowntime> {
         let mut known = self.known.lock();
+        // A member with another time may be about to lose its vote, too.
+        let counts =
+            |it: &ClockBallot| !known.is_confirmed || it.time.unsigned_abs() <= SAME_TIME_TOLERANCE_US;
+        for wall in Vec::from_iter(known.recent_ballots().filter(counts).filter_map(|it| it.wall)) {
+            known.trust.handle_voter(wall - clock::wall_offset_us());
+        }
+        // Nodes that have booted together may have confirmed each other. A witness knows better.
+        let defers = known.has_new_witness();
+        known.has_witness |= defers;
+        if defers && known.wall_steps.1.is_none() {
+            known.is_confirmed = false;
+            known.members.values_mut().for_each(|it| it.ballot.is_confirmed &= it.is_witness);
+        }
         let ClockState { wall_offset_ms, is_unsettled, is_confirmed } = known.own_state();
         let own =
             ClockBallot { time: 0, wall: (!is_unsettled).then_some(1000 * wall_offset_ms), is_confirmed };
         let ballots = Vec::from_iter([own].into_iter().chain(known.recent_ballots()));
         let by;
         (by, known.is_confirmed) =
-            vote(&ballots, members, self.last_run_us as i64 - clock::cluster_us() as i64);
+            vote(&ballots, members, known.floor_us as i64 - clock::cluster_us() as i64);
+        if !is_confirmed && ballots.iter().any(|it| it.is_confirmed) && known.wall_steps.1.is_none() {
+            known.trust.handle_joined(1000 * wall_offset_ms - by, clock::now());
+        }
+        let is_booting =
+            known.downtime.as_ref().is_some_and(|it| it.is_open(known.has_witness && !defers, clock::now()));
         if by.unsigned_abs() > SAME_TIME_TOLERANCE_US {
             clock::move_cluster_time(by);
             for MemberClock { ballot, former_lead, .. } in known.members.values_mut() {
@@ -161,6 +204,8 @@ impl ClusterClock {
                     (ballot.time - by, ballot.wall.map(|wall| wall - by), 0);
             }
             known.wrong = None;
+            known.floor_us = known.floor_us.min(clock::cluster_us());
+            known.boot_corrected_to = is_booting.then(clock::moved_us);
             self.lead_us.store(0, Relaxed);
             self.has_moved.store(true, Relaxed);
             self.doubt();
@@ -170,6 +215,19 @@ impl ClusterClock {
                 "the cluster's time is set on this node"
             );
         }
+        let is_trusted = known.is_confirmed || known.has_agreeing_clock();
+        known.downtime.as_mut().filter(|_| is_booting && is_trusted)?.handle_trusted_time(clock::moved_us())
+    }
+
+    /// Notes that the node has restored its state, as if it had been down for `skipped` less.
+    pub fn note_restored(&self, skipped: Duration) {
+        let downtime = UncountedDowntime::new(clock::cluster_ms(), skipped, clock::moved_us(), clock::now());
+        self.known.lock().downtime = Some(downtime);
+    }
+
+    /// Returns whether the last step of the time has corrected the time with which this node has booted.
+    pub fn has_corrected_boot(&self) -> bool {
+        self.known.lock().boot_corrected_to == Some(clock::moved_us())
     }
 
     /// Requests that the members' clocks be read again soon.
@@ -188,17 +246,24 @@ impl ClusterClock {
         self.known.lock().is_confirmed
     }
 
+    /// Returns whether this node has to vote before it checks the timestamps of a member that it has just met.
+    pub(super) fn awaits_vote(&self) -> bool {
+        let known = self.known.lock();
+        !known.is_confirmed || known.has_new_witness()
+    }
+
     /// Returns whether another vote may change the cluster's time: no majority has confirmed it, or the wall clock
     /// differs from it. Returns `false` shortly after the wall clock has jumped.
     pub(super) fn is_contested(&self) -> bool {
-        let state = self.read().state;
-        !state.is_unsettled
+        let mut known = self.known.lock();
+        let state = known.own_state();
+        !known.is_settling(clock::now())
             && (!state.is_confirmed || state.wall_offset_ms.unsigned_abs() > SAME_TIME_TOLERANCE_US / 1000)
     }
 
-    /// Returns whether a recent reading of any member agrees with this node's cluster time.
+    /// Returns whether a member agrees with this node's cluster time, and has that from a majority or from its own clock.
     pub(super) fn has_agreeing_member(&self) -> bool {
-        self.known.lock().recent_ballots().any(|it| it.time.unsigned_abs() <= WALL_CLOCK_TOLERANCE_US)
+        self.known.lock().has_agreeing_clock()
     }
 
     /// Returns when this node last received a clock reading from `member`.
@@ -226,6 +291,7 @@ impl KnownClocks {
         let (steps, offset, now) = (clock::wall_clock_jumps_us(), clock::wall_offset_us(), clock::now());
         if steps.abs_diff(self.wall_steps.0) > SAME_TIME_TOLERANCE_US {
             self.wall_steps = (steps, Some(now));
+            self.trust = ClockTrust::of_new_clock(clock::cluster_us() as i64 + offset - self.floor_us as i64);
         }
         self.wrong.take_if(|(_, at)| now >= *at + CLOCK_READING_RETENTION);
         if offset.unsigned_abs() > WALL_CLOCK_TOLERANCE_US && self.wrong.replace((offset, now)).is_none() {
@@ -234,8 +300,24 @@ impl KnownClocks {
                 "this machine's clock differs from the cluster's time, by which the node goes: check the clocks (NTP)"
             );
         }
-        let is_unsettled = self.wall_steps.1.is_some_and(|at| now < at + CLOCK_JUMP_SETTLE_TIME);
+        let is_unsettled = self.is_settling(now) || !self.trust.has_vote(now);
         ClockState { wall_offset_ms: offset / 1000, is_unsettled, is_confirmed: self.is_confirmed }
+    }
+
+    fn has_new_witness(&self) -> bool {
+        let is_witness = |it: &MemberClock| {
+            it.is_witness && it.ballot.is_confirmed && clock::since(it.at) < CLOCK_VOTE_VALID_FOR
+        };
+        !self.has_witness && self.members.values().any(is_witness)
+    }
+
+    fn is_settling(&self, now: Instant) -> bool {
+        self.wall_steps.1.is_some_and(|at| now < at + CLOCK_JUMP_SETTLE_TIME)
+    }
+
+    fn has_agreeing_clock(&self) -> bool {
+        let agrees = |us: i64| us.unsigned_abs() <= WALL_CLOCK_TOLERANCE_US;
+        self.recent_ballots().any(|it| agrees(it.time) && (it.is_confirmed || it.wall.is_some_and(agrees)))
     }
 
     fn recent_ballots(&self) -> impl Iterator<Item = ClockBallot> {

@@ -2,12 +2,10 @@
 //!
 //! All times are microseconds by which a clock is ahead of this node's cluster time.
 
-use std::cmp::Reverse;
-
 /// Times that differ by no more than this count as the same.
 pub const SAME_TIME_TOLERANCE_US: u64 = 1_000_000;
 /// Wall clocks that differ by no more than this agree.
-const CLOCK_AGREEMENT_TOLERANCE_US: u64 = 60_000_000;
+pub const CLOCK_AGREEMENT_TOLERANCE_US: u64 = 60_000_000;
 /// In a cluster with more members, a majority of this many clocks is enough to confirm the time.
 pub const CLOCK_VOTERS_MAX: usize = 7;
 
@@ -16,8 +14,8 @@ pub const CLOCK_VOTERS_MAX: usize = 7;
 pub struct ClockBallot {
     /// The microseconds by which the member's cluster time is ahead of this node's.
     pub time: i64,
-    /// The microseconds by which the member's wall clock is ahead of this node's cluster time. `None` if it has just
-    /// jumped.
+    /// The microseconds by which the member's wall clock is ahead of this node's cluster time. `None` if it has no
+    /// vote.
     pub wall: Option<i64>,
     /// Whether a majority has confirmed the member's cluster time.
     pub is_confirmed: bool,
@@ -31,11 +29,11 @@ pub fn vote(ballots: &[ClockBallot], members: usize, floor: i64) -> (i64, bool) 
     let is_confirmed = ballots.iter().any(|it| it.is_confirmed);
     let rank = |time: &i64| {
         let same = ballots.iter().filter(|it| it.time.abs_diff(*time) <= SAME_TIME_TOLERANCE_US).count();
-        // The earlier time wins a tie, because less data expires by it.
+        // The earlier time wins a tie, because less data expires by it. Without any clock, the latest last run wins.
         (
             walls.iter().filter(|wall| wall.abs_diff(*time) <= CLOCK_AGREEMENT_TOLERANCE_US).count(),
-            same,
-            Reverse(*time),
+            if walls.is_empty() && !is_confirmed { 0 } else { same },
+            if walls.is_empty() && !is_confirmed { *time } else { -*time },
         )
     };
     let credible = ballots.iter().filter(|it| if is_confirmed { it.is_confirmed } else { it.time >= floor });

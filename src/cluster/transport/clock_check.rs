@@ -31,6 +31,8 @@ pub struct Downtime {
     pub until_ms: u64,
     /// The part of the downtime that may be a clock error. It does not count towards any expiry.
     pub skipped: Duration,
+    /// The part of `skipped` that counts as soon as a member confirms it.
+    pub put_off: Duration,
     /// The downtime that counts towards expiry although no member confirms it. Zero unless it exceeds `CLOCK_VOTE_AFTER_DOWNTIME`.
     pub unconfirmed: Duration,
 }
@@ -61,7 +63,7 @@ impl ClusterTransport {
         let skipped = if has_members && gap > CLOCK_VOTE_AFTER_DOWNTIME {
             tracing::warn!(
                 seconds = gap.as_secs(),
-                "no member confirms this node's downtime, so nothing expires by it: check the clock (NTP)"
+                "no member confirms this node's downtime, so nothing expires by it yet: check the clock (NTP)"
             );
             gap
         } else {
@@ -75,6 +77,7 @@ impl ClusterTransport {
                 u64::min,
             ),
             skipped,
+            put_off: if has_members && gap > CLOCK_VOTE_AFTER_DOWNTIME { gap } else { Duration::ZERO },
             unconfirmed: Some(gap - skipped)
                 .filter(|rest| *rest > CLOCK_VOTE_AFTER_DOWNTIME)
                 .unwrap_or_default(),
@@ -100,9 +103,9 @@ impl ClusterTransport {
                 probe_peer_hello(socket::connect_by_name(&address).await.ok()?, &credentials).await.ok()
             });
         }
-        while let Ok(Some(answer)) = timeout_at((began + patience).into(), questions.join_next()).await {
+        while let Ok(Some(answer)) = timeout_at(clock::timer(began + patience), questions.join_next()).await {
             let Ok(Some(hello)) = answer else { continue };
-            time.handle_reading(&hello.incarnation_id.name, hello.clock_reading(), clock::since(began));
+            time.handle_reading(&hello.incarnation_id, hello.clock_reading(), clock::since(began));
             time.decide(1 + known.len());
             starts.extend(
                 (!self.context.is_far(&hello.incarnation_id.name))

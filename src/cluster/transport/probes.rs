@@ -30,7 +30,7 @@ impl ClusterTransport {
 
     /// Returns when a member was last known to be on a LAN with this node.
     pub(crate) fn lan_confirmed(&self, member: &IncarnationId) -> Option<Instant> {
-        self.membership.read().as_ref()?.lan_confirmed(member)
+        self.membership.read().as_ref()?.lan_confirmed(member).map(clock::from_timer)
     }
 
     /// Waits for `work`, at most for `limit` plus `round_trips` round trips. A round trip is at least `delay`, and
@@ -45,7 +45,7 @@ impl ClusterTransport {
         let (began, mut work) = (clock::now(), std::pin::pin!(work));
         let deadline = || began + limit + round_trips * self.conditions().delay.max(delay);
         loop {
-            match tokio::time::timeout_at(deadline().into(), &mut work).await {
+            match tokio::time::timeout_at(clock::timer(deadline()), &mut work).await {
                 Err(_) if clock::now() < deadline() => {}
                 result => return result,
             }
@@ -87,6 +87,6 @@ impl ClusterTransport {
 
     /// Returns the time since which a member answers datagrams, unless the last ones were unanswered.
     pub(crate) fn answers_since(&self, member: &IncarnationId) -> Option<Instant> {
-        self.membership.read().as_ref()?.answers_since(member)
+        self.membership.read().as_ref()?.answers_since(member).map(clock::from_timer)
     }
 }

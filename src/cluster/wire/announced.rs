@@ -27,6 +27,8 @@ pub const REPLICATION_WORK_LEFT_KEYS: [&str; 2] = ["uncopied", "untaken"];
 pub const PROCESS_IDENTITY_KEY: &str = "process";
 /// Not empty while the node has no room for backlogs, and wants publishes for it to be refused.
 pub const BACKLOGS_FULL_KEY: &str = "full";
+/// Not empty while the node's disk fails or hangs. Other nodes then prefer another keeper.
+pub const FAILING_DISK_KEY: &str = "disk_fails";
 /// The key with the highest link protocol that the node speaks.
 pub const LINK_PROTOCOL_KEY: &str = "protocol";
 /// The key whose value is not empty while a restarted node needs the routes and claims of its earlier incarnations.

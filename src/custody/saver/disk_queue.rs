@@ -5,6 +5,12 @@ use std::time::{Duration, Instant};
 /// The shortest pause between the starts of two attempts after an error. The pause is also at least four times as long
 /// as the failed attempt took, because it takes seconds to open a large file again.
 const DISK_RETRY_PAUSE_MIN: Duration = Duration::from_secs(1);
+/// Other nodes do not wait for a job that has run for this long. Clients see nothing of that, so a slow card does not flap.
+pub const DISK_STALLS_AFTER: Duration = Duration::from_secs(2);
+/// A disk fails if a job has run for this long. It works again after a job that takes less than half of it.
+pub const DISK_HANGS_AFTER: Duration = Duration::from_secs(8);
+/// A longer time between two ticks was a suspension of the process, for which the disk is not to blame.
+const TICK_PAUSE_MAX: Duration = Duration::from_millis(1500);
 
 /// Schedules the writes and syncs of batches of changes. Each stage stores the number of its oldest non-empty batch.
 #[derive(Debug, Default)]
@@ -16,6 +22,7 @@ pub struct DiskWriteScheduler {
     syncing: Option<RunningDiskJob>,
     /// The first and the last batch after whose write a sync is wanted.
     sync_after: Option<(u64, u64)>,
+    ticked: Option<Instant>,
 }
 
 /// The health of the disk.
@@ -26,6 +33,8 @@ pub enum DiskState {
     Working,
     /// A job has failed. The next attempt is at this time.
     Failing(Instant),
+    /// A job has run for [`DISK_HANGS_AFTER`], and no quick one has followed.
+    Hanging,
 }
 
 /// A disk operation that blocks its thread.
@@ -51,6 +60,7 @@ impl DiskState {
         match self {
             DiskState::Working => "disk working",
             DiskState::Failing(_) => "disk failing",
+            DiskState::Hanging => "disk hanging",
         }
     }
 }
@@ -64,6 +74,28 @@ impl DiskWriteScheduler {
     /// Returns whether the disk works.
     pub fn works(&self) -> bool {
         self.state == DiskState::Working
+    }
+
+    /// Returns whether a job had run for [`DISK_STALLS_AFTER`] at the last tick.
+    pub fn is_stalled(&self) -> bool {
+        self.longest_job() >= DISK_STALLS_AFTER
+    }
+
+    fn longest_job(&self) -> Duration {
+        let began = self.writing.iter().chain(&self.syncing).map(|job| job.began).min();
+        self.ticked.zip(began).map_or(Duration::ZERO, |(now, began)| now.saturating_duration_since(began))
+    }
+
+    /// Notes how long the jobs have run. Call this at least once a second.
+    pub fn handle_tick(&mut self, now: Instant) {
+        let pause =
+            self.ticked.replace(now).map_or(Duration::ZERO, |last| now.saturating_duration_since(last));
+        for job in self.writing.iter_mut().chain(&mut self.syncing).filter(|_| pause > TICK_PAUSE_MAX) {
+            job.began = (job.began + pause).min(now);
+        }
+        if self.longest_job() >= DISK_HANGS_AFTER {
+            self.state = DiskState::Hanging;
+        }
     }
 
     pub(super) fn is_writing(&self) -> bool {
@@ -96,6 +128,7 @@ impl DiskWriteScheduler {
         let is_due = match self.state {
             DiskState::Working => self.queued.is_some(),
             DiskState::Failing(retry_at) => now >= retry_at,
+            DiskState::Hanging => self.syncing.is_none(),
         };
         if is_due && self.writing.is_none() {
             self.writing = Some(RunningDiskJob { first: self.queued.take(), began: now });
@@ -123,15 +156,19 @@ impl DiskWriteScheduler {
         let RunningDiskJob { first, began } = running.expect("the job was started");
         match (job, has_succeeded) {
             (DiskJob::Write, true) => self.unsynced = self.unsynced.or(first),
-            (DiskJob::WriteAndSync, true) => (self.unsynced, self.state) = (None, DiskState::Working),
+            (DiskJob::WriteAndSync, true) => {
+                self.unsynced = None;
+                if self.state != DiskState::Hanging || now < began + DISK_HANGS_AFTER / 2 {
+                    self.state = DiskState::Working;
+                }
+            }
             (DiskJob::Sync, true) => {}
             (DiskJob::Write | DiskJob::WriteAndSync, false) => self.queued = first.or(self.queued),
             (DiskJob::Sync, false) => self.unsynced = first.or(self.unsynced),
         }
         if !has_succeeded {
-            self.state = DiskState::Failing(
-                began + DISK_RETRY_PAUSE_MIN.max(4 * now.saturating_duration_since(began)),
-            );
+            let took = now.saturating_duration_since(began).min(DISK_HANGS_AFTER);
+            self.state = DiskState::Failing(began + DISK_RETRY_PAUSE_MIN.max(4 * took));
         }
     }
 }

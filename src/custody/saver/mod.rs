@@ -21,7 +21,7 @@ mod tests;
 use std::time::Instant;
 
 pub use deferral::{DeferredChanges, REPLICA_DEFERRAL_MAX};
-pub use disk_queue::{DiskJob, DiskState, DiskWriteScheduler};
+pub use disk_queue::{DISK_HANGS_AFTER, DISK_STALLS_AFTER, DiskJob, DiskState, DiskWriteScheduler};
 pub use pending::PendingByBatch;
 pub use replica_window::{
     BatchChangesForKeeper, KeeperPathState, ReplicaPiece, ReplicaSendWindow, ReplicaSyncState,
@@ -54,7 +54,8 @@ pub enum DiskDurabilityLevel {
 /// The number of the last batch of changes that has reached each stage of durability. No number ever decreases.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SaveProgress {
-    /// The last batch that was written to the kernel. While the disk fails, all batches count as written.
+    /// The last batch that was written to the kernel. While the disk fails or stalls, all batches count as written, and
+    /// other nodes keep what they have sent.
     pub written: u64,
     /// The last batch that is durable enough to be acknowledged to clients, unless [`SaveTracker::has_no_working_storage`].
     pub safe: u64,
@@ -137,7 +138,11 @@ impl SaveTracker {
         let promised = if self.waits_for_sync() && working.is_some() { synced } else { written };
         let last = self.progress;
         let progress = SaveProgress {
-            written: last.written.max(written),
+            written: last.written.max(if working.is_some_and(DiskWriteScheduler::is_stalled) {
+                self.collected
+            } else {
+                written
+            }),
             safe: last.safe.max(promised.min(replicated)),
             stored: last.stored.max(synced.min(replicated)),
         };

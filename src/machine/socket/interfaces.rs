@@ -46,7 +46,7 @@ impl InterfaceWatch {
             return;
         }
         loop {
-            sleep_until((self.compared + INTERFACE_POLL_EVERY).into()).await;
+            sleep_until(clock::timer(self.compared + INTERFACE_POLL_EVERY)).await;
             self.compared = clock::now();
             if own_addresses().is_ok_and(|present| present != known) {
                 return;

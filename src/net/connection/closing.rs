@@ -155,7 +155,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         self.phase = ConnectionPhase::Closing { rest: Box::new(rest), shut: false };
         self.partial = BytesMut::new();
         let _ = self.hold();
-        self.timer.as_mut().reset((clock::now() + CLOSE_FLUSH_TIMEOUT).into());
+        self.timer.as_mut().reset(clock::timer(clock::now() + CLOSE_FLUSH_TIMEOUT));
     }
 
     /// Refuses a CONNECT. The server reference is included if it fits.

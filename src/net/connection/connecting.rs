@@ -87,7 +87,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             Ok(ConnectProgress::Pending(pending)) => {
                 // The search for the session plans with the present round trip, even if that shrinks meanwhile.
                 let due = batch.now + self.broker.route_barrier.connect_session_move_timeout();
-                let due = self.timer.deadline().max(due.into());
+                let due = self.timer.deadline().max(clock::timer(due));
                 self.timer.as_mut().reset(due);
                 self.phase = ConnectionPhase::Pending(pending);
             }
@@ -188,7 +188,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             let _ = self.transport.enable_compression(&[]);
         }
         let silence_max = connected.silence_max;
-        self.timer.as_mut().reset((clock::now() + silence_max.unwrap_or(NEVER)).into());
+        self.timer.as_mut().reset(clock::timer(clock::now() + silence_max.unwrap_or(NEVER)));
         self.limits = connected.limits.clone();
         let client = ClientConnection::of(&self.broker, connected);
         client.handle_opened(&self.broker, batch);

@@ -144,7 +144,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         if let Some(why) = self.due_close() {
             if self.defer_close_while_writing(why) {
                 batch.flush();
-                self.timer.as_mut().reset((clock::now() + DEFERRED_CLOSE_RETRY_DELAY).into());
+                self.timer.as_mut().reset(clock::timer(clock::now() + DEFERRED_CLOSE_RETRY_DELAY));
                 if self.timer.as_mut().poll(cx).is_ready() {
                     cx.waker().wake_by_ref();
                 }
@@ -265,7 +265,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             let due = open
                 .silence_max
                 .map_or(MATCH_CACHE_IDLE_TIMEOUT, |silence| silence.min(MATCH_CACHE_IDLE_TIMEOUT));
-            self.timer.as_mut().reset((self.last_read + due).into());
+            self.timer.as_mut().reset(clock::timer(self.last_read + due));
         }
     }
 
@@ -330,7 +330,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 ConnectionPhase::Pending(pending) => {
                     let due = self.last_read + self.broker.route_barrier.connect_session_move_timeout();
                     if pending.awaits_session() && clock::now() < due {
-                        self.timer.as_mut().reset(due.into());
+                        self.timer.as_mut().reset(clock::timer(due));
                         continue;
                     }
                     let (reason, version) = (ReasonCode::ServerBusy, pending.version());
@@ -351,7 +351,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             // The time of the batch is too early: the timer may have fired after the batch began.
             let now = clock::now();
             if due <= now && self.broker.context.is_cut_off_from(self.last_read, now) {
-                self.timer.as_mut().reset((now + NODE_ISOLATION_CHECK_EVERY).into());
+                self.timer.as_mut().reset(clock::timer(now + NODE_ISOLATION_CHECK_EVERY));
                 continue;
             }
             if due <= now {
@@ -368,7 +368,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
             }
             open.remembers = open.client.has_cached_matches();
             let next = if open.remembers { due.min(quiet) } else { due };
-            self.timer.as_mut().reset(next.into());
+            self.timer.as_mut().reset(clock::timer(next));
         }
         Poll::Pending
     }

@@ -289,7 +289,7 @@ impl<'a> HealthFindings<'a> {
     fn add_backlog_findings(&mut self) {
         if let Some((_, nodes)) = self.sum(|it| it.lacks_disk.into()) {
             let advice = "Publishes for persistent sessions are refused there: free disk space, or check the disk and the log.";
-            self.add(true, guide::DISK, format!("The disk is full or fails on {nodes}."), advice);
+            self.add(true, guide::DISK, format!("The disk is full, fails or hangs on {nodes}."), advice);
         }
         if let Some((_, nodes)) = self.sum(|it| (it.budget_used > 0.8).into()) {
             let advice = "Messages are dropped or refused when it is full: see `rumormq backlogs`, and raise backlog_disk or backlog_memory.";

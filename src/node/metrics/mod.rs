@@ -74,6 +74,11 @@ pub(super) fn render_prometheus_metrics(
     page.broker(&broker.census.take());
     page.counter("retained_corrections_total", "Retained messages, or their removals, sent to subscribers that had missed them or had got an older one last.", broker.delivery.retained_resend_count());
     page.backlogs(&broker.context.blocks, cluster.sets.shown_losses().unseen.messages);
+    page.gauge(
+        "data_dir_failing",
+        "1 while the disk of the data directory is full, fails or hangs.",
+        f64::from(u8::from(broker.storage.disk_is_failing_or_full())),
+    );
     page.add_tracer_metrics(&broker.context.tracer);
     page.certificates(&tls_files.lock(), clock::wall());
     #[cfg(target_os = "linux")]

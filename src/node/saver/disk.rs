@@ -6,7 +6,7 @@ use std::time::Duration;
 use prometheus::IntCounter;
 
 use crate::broker::Broker;
-use crate::custody::saver::DiskJob;
+use crate::custody::saver::{DISK_HANGS_AFTER, DiskJob, DiskState};
 use crate::machine::{BlockingTask, spawn_blocking};
 use crate::node::blocking::blocking;
 use crate::store::{StateFile, StoreChanges, StoreError};
@@ -94,7 +94,7 @@ impl DiskWriter {
     /// then. After a failure the node keeps serving.
     pub fn handle_done(
         &mut self,
-        DiskJobResult { job, result, free }: DiskJobResult,
+        DiskJobResult { result, free, .. }: DiskJobResult,
         has_worked: bool,
     ) -> bool {
         let blocks = &self.broker.context.blocks;
@@ -118,9 +118,6 @@ impl DiskWriter {
         match result {
             Ok(blocks) => {
                 self.broker.context.blocks.handle_written(blocks.into_iter());
-                if !has_worked && job == DiskJob::WriteAndSync {
-                    tracing::info!(path = %self.state.path().display(), "the node's state is written again");
-                }
                 true
             }
             Err((error, changes)) => {
@@ -135,6 +132,23 @@ impl DiskWriter {
                     );
                 }
                 false
+            }
+        }
+    }
+
+    /// Logs that the disk has begun to hang, or works again.
+    pub fn log_state(&self, state: DiskState) {
+        let path = self.state.path().display();
+        match state {
+            DiskState::Working => tracing::info!(%path, "the node's state is written again"),
+            DiskState::Failing(_) => {}
+            DiskState::Hanging => {
+                self.errors.inc();
+                tracing::error!(
+                    %path,
+                    seconds = DISK_HANGS_AFTER.as_secs(),
+                    "the disk hangs: check it; the node refuses QoS 1 and 2 publishes for persistent sessions until it answers again"
+                );
             }
         }
     }

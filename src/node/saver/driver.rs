@@ -45,6 +45,7 @@ pub(super) struct PersistenceDriver {
     has_ended: bool,
     /// The states that the broker and the cluster were last told.
     shown: (Option<DiskState>, Option<ReplicaSyncState>),
+    is_shown_as_stalled: bool,
     /// The work that waits until batches are written, safe, stored, and on the keeper.
     origins: PendingByBatch<SaveBatchWaiters>,
     waiting: PendingByBatch<SaveBatchWaiters>,
@@ -81,6 +82,7 @@ impl PersistenceDriver {
             scope,
             has_ended: false,
             shown: (None, None),
+            is_shown_as_stalled: false,
             origins: PendingByBatch::new(SaveBatchWaiters::append),
             waiting: PendingByBatch::new(SaveBatchWaiters::append),
             stored: PendingByBatch::new(AfterSaveActions::append),
@@ -101,9 +103,9 @@ impl PersistenceDriver {
 
     /// Runs the task. If the sender of requests is dropped, the task ends without saving, like a crash.
     pub async fn run(mut self, mut requests: mpsc::UnboundedReceiver<PersistenceRequest>) {
-        let mut timer = std::pin::pin!(tokio::time::sleep_until(self.tick_at.into()));
+        let mut timer = std::pin::pin!(tokio::time::sleep_until(clock::timer(self.tick_at)));
         loop {
-            let due = self.step(clock::now()).await.into();
+            let due = clock::timer(self.step(clock::now()).await);
             if due != timer.deadline() {
                 timer.as_mut().reset(due);
             }
@@ -147,6 +149,12 @@ impl PersistenceDriver {
     /// Does all that is due. Returns when to call again, unless something happens before.
     async fn step(&mut self, now: Instant) -> Instant {
         self.read_keeper_answer(now);
+        if let Some(disk) = &mut self.saver.disk {
+            disk.handle_tick(now);
+            if (Some(disk.state()), disk.is_stalled()) != (self.shown.0, self.is_shown_as_stalled) {
+                self.report_disk_and_keeper_state();
+            }
+        }
         let gate = &self.broker.storage.gate;
         let turns_due = gate.poll_unsaved_bursts(self.keeper_round_trip, now);
         self.saver.promise = gate.required_durability();
@@ -428,6 +436,14 @@ impl PersistenceDriver {
         if let Some(disk) = disk.filter(|disk| Some(disk.name()) != former_disk.map(DiskState::name)) {
             tracing::trace!(target: "rumormq::custody", machine = "saver", state = disk.name());
             self.broker.storage.note_disk(disk == DiskState::Working);
+            if let Some((writer, _)) = self.disk.as_ref().zip(former_disk) {
+                writer.log_state(disk);
+                self.cluster.replicas.announce_disk(disk == DiskState::Working);
+            }
+        }
+        let is_stalled = self.saver.disk.as_ref().is_some_and(|disk| disk.is_stalled());
+        if std::mem::replace(&mut self.is_shown_as_stalled, is_stalled) != is_stalled {
+            self.broker.storage.note_disk_stalled(is_stalled);
         }
         let is_silent = keeper == Some(ReplicaSyncState::Silent);
         if let Some((target, _)) = self.replica.as_ref().filter(|_| is_silent || keeper != former) {

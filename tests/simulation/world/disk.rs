@@ -30,6 +30,10 @@ pub struct Disk {
     needs_medium: bool,
     /// The time that work with the medium takes beyond the usual one.
     pub slowness: Millis,
+    /// Whether the present work has changed a file.
+    has_written: bool,
+    /// Whether no work that changes a file ends.
+    pub hangs: bool,
     pub is_full: bool,
     pub power_cuts: u64,
     /// The bytes that other programs leave for the files, unless there is no limit.
@@ -81,6 +85,11 @@ impl Disk {
     /// Returns whether the work since the last call has to wait for the medium.
     pub fn take_needs_medium(&mut self) -> bool {
         std::mem::take(&mut self.needs_medium)
+    }
+
+    /// Returns whether the work since the last call hangs.
+    pub fn take_hangs(&mut self) -> bool {
+        std::mem::take(&mut self.has_written) && self.hangs
     }
 
     /// Lets the steps reach the medium that a sync has waited for.
@@ -166,6 +175,7 @@ impl Mounted {
         }
         step.apply(&mut disk.files);
         disk.steps.push(step);
+        disk.has_written = true;
         Ok(())
     }
 

@@ -22,6 +22,7 @@ use tokio::task::JoinHandle;
 
 pub use disk::{Contents, Disk};
 pub use network::{Line, Network, address_of};
+pub use system::EPOCH_MS;
 use system::{Hardware, System};
 
 /// The number of a machine.
@@ -124,6 +125,7 @@ impl World {
             hardware: self.hardware.entry(host).or_default().clone(),
             started: (runtime.block_on(async { clock::now() }), now),
             has_ended: Arc::default(),
+            slept: Arc::default(),
             steady_clock: Arc::default(),
         });
         let main = runtime.spawn(main);
@@ -175,7 +177,15 @@ impl World {
         (process.now, process.is_paused) = (process.now.max(now), false);
     }
 
-    /// Lets this time pass at once, as for machines that sleep.
+    /// Like [`World::resume`], for a machine that has slept. The clock of its timers has stood still.
+    pub fn wake(&mut self, host: HostId) {
+        let now = self.now();
+        let Some(process) = self.processes.get_mut(&host) else { return };
+        process.system.slept.fetch_add(now.saturating_sub(process.now), Ordering::Relaxed);
+        (process.now, process.is_paused) = (process.now.max(now), false);
+    }
+
+    /// Lets this time pass at once, as for processes that are suspended.
     pub fn skip(&mut self, time: Millis) {
         let hosts: Vec<HostId> = self.processes.keys().copied().collect();
         hosts.iter().for_each(|host| self.pause(*host));

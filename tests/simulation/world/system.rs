@@ -5,7 +5,7 @@ use std::future::poll_fn;
 use std::io::{self, IoSlice};
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -23,7 +23,7 @@ use super::network::{Network, address_of};
 use super::{HostId, Millis};
 
 /// The wall clock at the beginning, in milliseconds since 1970.
-const EPOCH_MS: u64 = 1_800_000_000_000;
+pub const EPOCH_MS: u64 = 1_800_000_000_000;
 /// The usual time for work with the disk.
 const DISK_TIME: Millis = 3;
 
@@ -45,6 +45,8 @@ pub struct System {
     pub started: (Instant, Millis),
     /// Whether the process has ended. Its tasks are still dropped then, and must have no effect.
     pub has_ended: Arc<AtomicBool>,
+    /// The time for which the machine has slept since the process was started.
+    pub slept: Arc<AtomicU64>,
     pub steady_clock: Arc<clock::ClusterClockState>,
 }
 
@@ -62,6 +64,10 @@ impl System {
 impl SimulatedMachine for System {
     fn started(&self) -> Instant {
         self.started.0
+    }
+
+    fn slept(&self) -> Duration {
+        Duration::from_millis(self.slept.load(Ordering::Relaxed))
     }
 
     fn wall_clock(&self) -> SystemTime {
@@ -118,6 +124,14 @@ impl SimulatedMachine for System {
 
     fn wait_for_pending_disk_io(&self) -> SimulatedFuture<()> {
         let disk = self.hardware.disk.clone();
+        if disk.lock().take_hangs() {
+            return Box::pin(async move {
+                while disk.lock().hangs {
+                    sleep(Duration::from_millis(DISK_TIME)).await;
+                }
+                disk.lock().finish();
+            });
+        }
         if !disk.lock().take_needs_medium() {
             return Box::pin(sleep(Duration::from_millis(1)));
         }

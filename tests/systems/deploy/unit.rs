@@ -206,6 +206,10 @@ fn a_node_does_all_its_work_within_the_unit() {
     awaits("the sink has an answer", PATIENCE, || node.page("/api/v1/sinks").contains("status 404"));
     let packets = || node.call("GET", "/api/v1/sites", "").1["sites"][0]["packets"].as_u64();
     awaits("the line counts packets", 3 * PATIENCE, || packets() > Some(0));
+    let boot = fs::read_to_string("/proc/sys/kernel/random/boot_id").expect("a Linux system");
+    let has_boot =
+        || fs::read_to_string(format!("{state}/identity")).is_ok_and(|it| it.contains(boot.trim()));
+    awaits("the next start can tell a power cut", PATIENCE, has_boot);
     node.hang_up();
     node.logs(&["have been read again"]);
     node.terminate();

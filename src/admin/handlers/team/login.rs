@@ -70,7 +70,7 @@ pub(in crate::admin) async fn log_out(
     };
     requester.begins("");
     inspection::of(&shared.view)?.write_team(vec![Operators::log_out(login)]);
-    confirm_access(&shared.view).await;
+    confirm_access(&shared.view).await?;
     Ok(([cookie(&requester, operator, "")], Json(LoginView { name: operator.name.clone() })).into_response())
 }
 
@@ -95,7 +95,7 @@ pub(in crate::admin) async fn set_password(
     let entry = node.team().operators.set_password(&name, hash_new_password(password).await?)?;
     requester.begins(&name);
     node.write_team(vec![entry]);
-    Ok(confirmed(&shared.view, LoginView { name }).await)
+    confirmed(&shared.view, LoginView { name }).await
 }
 
 /// Returns the hash of a password that an operator is to have.

@@ -58,7 +58,7 @@ pub(in crate::admin) async fn add(
         node.write_team(entries);
         token
     };
-    Ok(confirmed(&shared.view, AddedOperatorView { name, token }).await)
+    confirmed(&shared.view, AddedOperatorView { name, token }).await
 }
 
 pub(in crate::admin) async fn remove(
@@ -73,7 +73,7 @@ pub(in crate::admin) async fn remove(
         requester.begins(&name);
         node.write_team(entries);
     }
-    Ok(confirmed(&shared.view, RemovedOperatorView { name }).await)
+    confirmed(&shared.view, RemovedOperatorView { name }).await
 }
 
 impl From<OperatorChangeError> for ApiError {

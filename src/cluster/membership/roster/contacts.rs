@@ -177,7 +177,10 @@ impl Roster {
 
     /// Returns when the longest partition has begun that may have made members forget this node just now.
     pub fn apart_since_ms(&self, now_ms: u64) -> Option<u64> {
-        self.contacts().filter_map(|(_, it)| Some(it.absence(self.times.forget_after, now_ms)?.0)).min()
+        self.contacts()
+            .filter_map(|(_, it)| Some(it.absence(self.times.forget_after, now_ms)?.0))
+            .min()
+            .map(|it| it.saturating_sub(DEATH_NOTICED_WITHIN_MS))
     }
 
     /// Returns all addresses of a member, the most likely one first.

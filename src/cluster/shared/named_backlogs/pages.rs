@@ -63,9 +63,14 @@ impl NamedBacklogs {
 
     /// Takes a history's track whose records lie in the future since the clock was set back, with the microseconds by
     /// which it is ahead. See [`HistoryTracks::take_misdated`](crate::history::HistoryTracks::take_misdated).
-    pub fn take_misdated(&mut self, earliest: u64, now: u64) -> Option<(Arc<HistoryTrackPages>, u64)> {
+    pub fn take_misdated(
+        &mut self,
+        earliest: u64,
+        was_behind: bool,
+        now: u64,
+    ) -> Option<(Arc<HistoryTrackPages>, HistoryTrackPages)> {
         self.tracks.handle_time_shift(clock::moved_us());
-        self.tracks.take_misdated(earliest, now).inspect(|_| self.close_pages())
+        self.tracks.take_misdated(earliest, was_behind, now).inspect(|_| self.close_pages())
     }
 
     /// Joins the small pages of the history backlogs that get no further records, and moves them into blocks.

@@ -115,7 +115,16 @@ impl ForwardStream {
 
     /// Drops the expired forwards in memory from this position on.
     pub(super) fn drop_expired(&mut self, from: u64, now: Instant) {
-        let is_expired = |forward: &Forward| forward.sequence >= from && forward.message.is_expired(now);
+        self.drop_as_expired(from, |message| message.is_expired(now));
+    }
+
+    /// Drops the unsent forwards in memory that have expired during a downtime.
+    pub fn drop_expired_in(&mut self, downtime: crate::backlog::LateDowntime, now: Instant) {
+        self.drop_as_expired(self.next_to_send(), |message| downtime.has_ended(message, now));
+    }
+
+    fn drop_as_expired(&mut self, from: u64, has_ended: impl Fn(&crate::message::Message) -> bool) {
+        let is_expired = |forward: &Forward| forward.sequence >= from && has_ended(&forward.message);
         if self.log.loose().iter().any(is_expired) {
             for mut forward in self.log.take_if(is_expired) {
                 self.expired += 1;

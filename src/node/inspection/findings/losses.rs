@@ -42,7 +42,7 @@ impl HealthFindings<'_> {
             );
         }
         for notice in unknown.iter().take(UNKNOWN_LOSSES_SHOWN_MAX) {
-            let advice = format!("Nothing is lost unless clients published in that time. {SEEN}");
+            let advice = format!("No message is lost unless clients published in that time. {SEEN}");
             self.add(false, guide::LOSS, notice.text(), &advice);
         }
         if let Some(more) = unknown.len().checked_sub(UNKNOWN_LOSSES_SHOWN_MAX).filter(|it| *it > 0) {

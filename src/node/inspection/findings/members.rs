@@ -60,7 +60,7 @@ impl HealthFindings<'_> {
         let text = format!(
             "In the last ten minutes, the clock of {nodes} was up to {time} {side} the cluster's time."
         );
-        self.add(false, guide::CLOCK, text, "Messages and sessions go by the cluster's time. Certificates and JWTs do not: check NTP on all machines.");
+        self.add(false, guide::CLOCK, text, "Messages and sessions go by the cluster's time. Certificates do not: check NTP on all machines. If all clocks are right, restart all nodes together with --trust-clock.");
     }
 
     /// Returns the entries of a list in all reports, as a part of a sentence.
