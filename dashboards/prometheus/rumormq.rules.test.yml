@@ -22,6 +22,7 @@ tests:
       - {series: 'rumormq_messages_dropped_total{cluster="c", node="n1@h", reason="queue_full"}', values: "3x80"}
       - {series: 'rumormq_unseen_losses{cluster="c", node="n1@h"}', values: "0x80"}
       - {series: 'rumormq_unknown_losses{cluster="c", node="n1@h"}', values: "0x80"}
+      - {series: 'rumormq_data_dir_failing{cluster="c", node="n1@h"}', values: "0x80"}
       - {series: 'rumormq_backlog_bytes{cluster="c", node="n1@h", place="disk"}', values: "80x80"}
       - {series: 'rumormq_backlog_budget_bytes{cluster="c", node="n1@h", place="disk"}', values: "100x80"}
       - {series: 'rumormq_gossip_restarts_total{cluster="c", node="n1@h"}', values: "0x80"}
@@ -35,6 +36,7 @@ tests:
       - {eval_time: 20m, alertname: RumorMQForwardsLost}
       - {eval_time: 20m, alertname: RumorMQMessagesLost}
       - {eval_time: 20m, alertname: RumorMQLossUnknown}
+      - {eval_time: 20m, alertname: RumorMQDiskFailing}
       - {eval_time: 20m, alertname: RumorMQBacklogsLarge}
       - {eval_time: 20m, alertname: RumorMQMessagesDropped}
       - {eval_time: 20m, alertname: RumorMQGossipRestarted}

@@ -139,7 +139,10 @@ impl ClockStepDetector {
     }
 
     /// Restores the clock jumps that earlier incarnations have saved.
-    pub fn restore(&self, steps: ClockSteps) {
+    pub fn restore(&self, mut steps: ClockSteps) {
+        // The time was set back while the node was down, which undoes these steps.
+        let latest_ms = crate::machine::clock::cluster_ms() + 20 * CLOCK_STEP_MIN_MS;
+        steps.steps.retain(|(after, _)| *after <= latest_ms);
         self.0.lock().steps = steps;
     }
 

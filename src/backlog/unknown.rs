@@ -8,6 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
 
 use super::LossReason;
 use super::exit::BACKLOG_REMOVAL_LOG_TARGET;
@@ -61,7 +63,12 @@ impl UnknownLoss {
 
     /// Returns the notice as sentences for operators.
     pub fn text(&self) -> String {
-        let time = |ms: u64| crate::rules::rfc3339(i128::from(ms / 1000) * 1_000_000_000).unwrap_or_default();
+        let time = |ms: u64| {
+            OffsetDateTime::from_unix_timestamp((ms / 1000) as i64)
+                .ok()
+                .and_then(|it| it.format(&Rfc3339).ok())
+                .unwrap_or_default()
+        };
         let (node, span) =
             (&self.node, format!("between {} and {}", time(self.since_ms), time(self.until_ms)));
         let is = |reason: LossReason| self.reason == reason.label();

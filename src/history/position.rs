@@ -4,6 +4,8 @@ use serde::{Deserialize, Serialize};
 
 /// The most spans. Beyond that the oldest records count as had, so a position stays small.
 const HISTORY_POSITION_SPANS_MAX: usize = 4096;
+/// So many spans stay, however old they are.
+const HISTORY_POSITION_SPANS_KEPT: usize = 64;
 
 /// The records that a reader has had, or does not want.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,6 +67,14 @@ impl HistoryPosition {
     pub fn merge(&mut self, other: &HistoryPosition) {
         self.floor = self.floor.min(other.floor);
         other.spans.iter().for_each(|span| self.add(span.track, span.after, span.last));
+    }
+
+    /// Like [`HistoryPosition::forget_through`], if there are many spans. A node whose time was set keeps records for longer,
+    /// and the reader would get them again.
+    pub fn forget_surplus_through(&mut self, stamp: u64) {
+        if self.spans.len() > HISTORY_POSITION_SPANS_KEPT {
+            self.forget_through(stamp);
+        }
     }
 
     /// Forgets the spans that end by this stamp, because no node has their tracks any more.

@@ -24,6 +24,10 @@ const IDENTITY_CHANGE_CHECK_EVERY: Duration = Duration::from_secs(1);
 
 /// The time after which the file is written again, so that the next start knows when the node has last run.
 const IDENTITY_FILE_REFRESH_MS: u64 = 300_000;
+/// The first such time after a start. It then doubles, so a crash loop does not add minutes to the last run.
+const FIRST_IDENTITY_REFRESH_MS: u64 = 10_000;
+/// The time from when a write is due until it is done.
+const IDENTITY_WRITE_MARGIN_MS: u64 = 2000;
 /// The most earlier starts that the file lists.
 const REMEMBERED_STARTS_MAX: usize = 32;
 /// How far the clock may be behind the last start without a warning.
@@ -79,13 +83,22 @@ impl StartIdentity {
         last_run.starts_here.drain(..last_run.starts_here.len().saturating_sub(REMEMBERED_STARTS_MAX));
         // If the clock was set back, the incarnation must not be one that was used before.
         let now = clock::cluster_ms();
+        // If the clock says nothing about the end of a run that has crashed, that run has lasted as long as it may have.
+        let latest =
+            last_run.time_ms + std::mem::take(&mut last_run.unwritten_ms) * u64::from(last_run.is_running);
+        if !(last_run.time_ms.saturating_sub(CLOCK_ROLLBACK_TOLERANCE_MS)
+            ..latest + 3 * IDENTITY_FILE_REFRESH_MS)
+            .contains(&now)
+        {
+            last_run.time_ms = latest;
+        }
         let incarnation = Incarnation(now.max(last.saturating_add(1)));
         if let Some(behind) =
             last_run.time_ms.checked_sub(now).filter(|behind| *behind > CLOCK_ROLLBACK_TOLERANCE_MS)
         {
             tracing::warn!(
                 behind_seconds = behind / 1000,
-                "the clock is before this node's last run, so the node does not go by it: check the clock (NTP); if it is right, start once with --trust-clock"
+                "the clock is behind this node's last start, so the node does not go by it: check the clock (NTP); if it is right, start once with --trust-clock"
             );
         }
         StoredIdentity { node, incarnation, members, founded_ms, is_last, has_left: false, last_run }
@@ -96,7 +109,7 @@ impl StartIdentity {
 pub(super) fn load(dir: &DataDir) -> Result<Option<StoredIdentity>, StoreError> {
     Ok(match dir.load_identity()? {
         FoundIdentity::Nothing => None,
-        FoundIdentity::Identity(former) => Some(former),
+        FoundIdentity::Identity(former) => Some(*former),
         FoundIdentity::Damaged { kept_as } => {
             tracing::error!(
                 kept_as = %kept_as.display(),
@@ -238,6 +251,9 @@ impl IdentityWriterState {
             is_last: self.cluster.transport.is_last(),
             last_run: LastIncarnationState {
                 time_ms: clock::cluster_ms(),
+                unwritten_ms: (clock::since(clock::process_base_instant()).as_millis() as u64)
+                    .clamp(FIRST_IDENTITY_REFRESH_MS, IDENTITY_FILE_REFRESH_MS)
+                    + IDENTITY_WRITE_MARGIN_MS,
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
                 start: Some(me.incarnation),
                 starts_here: self.written.last_run.starts_here.clone(),
@@ -278,11 +294,16 @@ fn has_identity_changed(written: &StoredIdentity, present: &StoredIdentity) -> b
         members.peers.iter_mut().for_each(|peer| (peer.last_seen_ms, peer.site) = (0, None));
         members
     };
-    let without_times =
-        |it: &StoredIdentity| LastIncarnationState { time_ms: 0, wall_offset_ms: 0, ..it.last_run.clone() };
+    let without_times = |it: &StoredIdentity| LastIncarnationState {
+        time_ms: 0,
+        unwritten_ms: 0,
+        wall_offset_ms: 0,
+        ..it.last_run.clone()
+    };
     members(written) != members(present)
         || written.founded_ms != present.founded_ms
         || without_times(written) != without_times(present)
-        || written.last_run.time_ms.abs_diff(present.last_run.time_ms) > IDENTITY_FILE_REFRESH_MS
+        || written.last_run.time_ms.abs_diff(present.last_run.time_ms) + IDENTITY_WRITE_MARGIN_MS
+            > written.last_run.unwritten_ms
         || written.last_run.wall_offset_ms.abs_diff(present.last_run.wall_offset_ms) > 1000
 }

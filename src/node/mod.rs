@@ -312,7 +312,9 @@ impl Node {
             configuration.clone(),
         );
         let saver = Some(saver.await?);
-        broker.budgets.report_downtime_losses(downtime);
+        if downtime.until_ms > 0 {
+            broker.budgets.report_downtime_losses(downtime);
+        }
         cluster.context.clock.note_restored(downtime.put_off);
         broker.histories.note_unconfirmed_downtime(downtime.unconfirmed);
         let (bridges, common_bridges, bridge_states) = Bridges::new(

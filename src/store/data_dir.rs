@@ -59,7 +59,7 @@ pub enum FoundIdentity {
     /// Nothing: the directory is new.
     Nothing,
     /// The identity of the node.
-    Identity(StoredIdentity),
+    Identity(Box<StoredIdentity>),
     /// The file was damaged. It is kept under a new name.
     Damaged {
         /// The new name.
@@ -142,7 +142,7 @@ impl DataDir {
             Err(error) => return Err(StoreError::Io { action: "read", path, error }),
         };
         match StoredIdentity::decode(&bytes) {
-            Ok(identity) => Ok(FoundIdentity::Identity(identity)),
+            Ok(identity) => Ok(FoundIdentity::Identity(Box::new(identity))),
             Err(IdentityDecodeError::TooNew(found)) => {
                 Err(StoreError::TooNew { path, found, known: IDENTITY_FORMAT_VERSION })
             }

@@ -77,6 +77,8 @@ pub struct CleanStop {
 pub struct LastIncarnationState {
     /// The cluster's time when this was written, in milliseconds since 1970; 0 if it is not known.
     pub time_ms: u64,
+    /// For how many milliseconds it may have run on without writing that time again.
+    pub unwritten_ms: u64,
     /// The milliseconds by which the machine's clock was ahead of that time.
     pub wall_offset_ms: i64,
     /// Its budget for the disk, in bytes.

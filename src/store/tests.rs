@@ -82,7 +82,10 @@ fn what_was_saved_last_is_found() {
     assert_eq!(place.open().load_identity().unwrap(), FoundIdentity::Nothing);
     for incarnation in [7, 8] {
         place.open().save_identity(&identity(incarnation)).unwrap();
-        assert_eq!(place.open().load_identity().unwrap(), FoundIdentity::Identity(identity(incarnation)));
+        assert_eq!(
+            place.open().load_identity().unwrap(),
+            FoundIdentity::Identity(identity(incarnation).into())
+        );
     }
     assert!(!place.file("identity.new").exists());
 }
@@ -166,7 +169,7 @@ fn a_write_that_fails_leaves_the_file_that_was_there() {
     fs::create_dir(place.file("identity.new")).unwrap();
     let error = dir.save_identity(&identity(8)).unwrap_err().to_string();
     assert!(error.starts_with(&format!("cannot write {}: ", place.file("identity").display())), "{error}");
-    assert_eq!(dir.load_identity().unwrap(), FoundIdentity::Identity(identity(7)));
+    assert_eq!(dir.load_identity().unwrap(), FoundIdentity::Identity(identity(7).into()));
 }
 
 #[test]

@@ -69,7 +69,7 @@ fn modules_use_only_modules_below_them() {
 /// The subsystems that consist of parts, each with the type that composes these and the modules that may name it.
 const COMPOSED: [(&str, &str, &[&str]); 3] = [
     ("broker", "Broker", &["host", "connection"]),
-    ("cluster", "Cluster", &["lifecycle", "tick", "timekeeping", "connections"]),
+    ("cluster", "Cluster", &["lifecycle", "tick", "absences", "timekeeping", "connections"]),
     ("cluster::network", "Network", &[]),
 ];
 

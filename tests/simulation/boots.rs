@@ -128,6 +128,15 @@ fn a_cluster_that_boots_in_1970_goes_on_from_its_last_run() {
             for node in 1..=nodes {
                 assert!((offset(script, node) + ((now - HOUR) / 1000) as i64).abs() <= 2, "n{node}");
             }
+            script.nodes.world.set_clock(4, -(now as i64));
+            script.nodes.start(4);
+            script.nodes.world.run(10 * 60_000);
+            for node in [1, 4] {
+                assert!(
+                    (offset(script, node) + ((now - HOUR) / 1000) as i64).abs() <= 2,
+                    "n{node} with a newcomer"
+                );
+            }
             assert_eq!(status(script, 1, "clocks").len(), 1);
         }
     });
@@ -223,5 +232,52 @@ fn a_time_that_was_ahead_goes_back_only_with_trust_clock() {
         script.nodes.configure = |config| config.trust_clock = true;
         script.start(1);
         assert_eq!((offset(script, 1), status(script, 1, "clocks")), (0, vec![]));
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_night_counts_once_after_a_crash() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        leave_session(script, 1, "c", "a");
+        script.nodes.world.run(75_000);
+        let lamp = script.client(1, "lamp");
+        lamp.retain_expiring("state", "old", 600);
+        publish_expiring(script, 1, "a", 0..1, Some(48 * 3600));
+        script.nodes.world.kill(1);
+        script.nodes.world.skip(NIGHT);
+        boot(script, 1, Boot::In1970);
+        for ahead in [0, 72 * HOUR] {
+            script.nodes.world.set_clock(1, ahead as i64);
+            script.nodes.world.run(45_000);
+        }
+        let (client, display) = (script.connect(1, lasting("c")), script.subscriber(1, "display", "state"));
+        gets(script, &client, 0..1, SOON);
+        assert_eq!(script.payloads(&display), NOTHING);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_cluster_that_has_run_in_1970_loses_nothing_when_it_boots_with_the_right_time() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 0, |config| declare(config, ""));
+        for node in [1, 2] {
+            script.nodes.world.set_clock(node, 1000 - EPOCH_MS as i64);
+            script.start(node);
+        }
+        leave_session(script, 1, "c", "a");
+        publish_expiring(script, 1, "a", 0..3, Some(600));
+        publish(script, 1, 0..5);
+        [1, 2].into_iter().for_each(|node| stop(script, node));
+        [2, 1].into_iter().for_each(|node| boot(script, node, Boot::Right));
+        script.nodes.world.run(60_000);
+        let (client, reader) =
+            (script.connect(1, lasting("c")), crate::histories::start_reader(script, 2, "reader"));
+        gets(script, &client, 0..3, SOON);
+        script.nodes.world.run(SOON);
+        expect(script, &reader, 0..5);
+        assert_eq!(lost(script, ""), 0);
     });
 }

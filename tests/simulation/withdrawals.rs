@@ -287,3 +287,22 @@ fn a_withdrawal_beats_a_later_grant_that_did_not_know_of_it() {
         }
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_short_ban_does_not_end_a_longer_one_that_it_did_not_know_of() {
+    isolated(|seed| {
+        let (script, target) = (&mut Script::new(seed, 2, configure), BanTarget::Client("x".into()));
+        script.separate(&[1], &[2], true);
+        let since_ms = crate::world::EPOCH_MS + script.nodes.world.now();
+        for (node, until_ms) in [(1, None), (2, Some(since_ms + 30_000))] {
+            script
+                .nodes
+                .ask(node, |view| view.ban(&target, &Ban { reason: None, since_ms, until_ms }).unwrap());
+            script.nodes.world.run(SOON);
+        }
+        script.separate(&[1], &[2], false);
+        script.nodes.world.run(60_000);
+        assert_eq!(script.nodes.ask(2, |view| view.bans(&PageRange::default()).bans.len()), Some(1));
+    });
+}

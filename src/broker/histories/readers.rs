@@ -83,7 +83,9 @@ impl HistoryReader {
     /// Returns which records the reader has received, after forgetting the recordings that have expired by `now`.
     pub fn position(&self, max_age: u64, now: u64) -> Option<HistoryPosition> {
         self.with_replay_progress(|reading| {
-            reading.position.forget_through(now.saturating_sub(max_age + 2 * HISTORY_EXTRA_RETENTION_US));
+            reading
+                .position
+                .forget_surplus_through(now.saturating_sub(max_age + 2 * HISTORY_EXTRA_RETENTION_US));
             reading.position.clone()
         })
     }

@@ -20,7 +20,7 @@ impl ClusterTables {
     /// There are as many bans as there may be.
     pub fn ban(&self, target: &BanTarget, ban: &Ban) -> Result<(), BansFull> {
         self.check_room_for_ban(target)?;
-        self.write_withdrawal(&format!("{BAN_KEY_PREFIX}{target}"), Some(ban));
+        self.write_withdrawal_until(&format!("{BAN_KEY_PREFIX}{target}"), Some(ban), ban.until_ms);
         tracing::info!(%target, reason = ban.reason, until_ms = ban.until_ms, "clients are banned");
         Ok(())
     }

@@ -118,9 +118,13 @@ impl ClusterTables {
 
     /// Like [`ClusterTables::write`], for a change that takes access away. It wins against changes that did not know of it.
     fn write_withdrawal(&self, key: &str, value: Option<&impl Serialize>) {
+        self.write_withdrawal_until(key, value, None);
+    }
+
+    fn write_withdrawal_until(&self, key: &str, value: Option<&impl Serialize>, until_ms: Option<u64>) {
         let value = value.map(to_json).unwrap_or_default();
         match self.context.cluster() {
-            Some(cluster) => cluster.sets.write_withdrawal(key.as_bytes(), &value, clock::now()),
+            Some(cluster) => cluster.sets.write_withdrawal(key.as_bytes(), &value, until_ms, clock::now()),
             None => self.write_encoded(key, &value),
         }
     }

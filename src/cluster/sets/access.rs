@@ -52,13 +52,16 @@ impl ReplicatedSets {
     }
 
     /// Like [`ReplicatedSets::write_access`], for a change that takes access away. It beats each grant that was made without knowing
-    /// of it, whatever the clocks say. A grant that knows of it gets the next stamp, and wins.
-    pub fn write_withdrawal(&self, key: &[u8], value: &[u8], now: Instant) {
+    /// of it, whatever the clocks say. A grant that knows of it gets the next stamp, and wins. Of two withdrawals, the one
+    /// that lasts longer wins: `until_ms` is the end of a ban that has one.
+    pub fn write_withdrawal(&self, key: &[u8], value: &[u8], until_ms: Option<u64>, now: Instant) {
         self.with_replication(now, |replication| {
             let known = replication.node.latest(ACCESS_CONTROL_SET, key).map_or(0, |it| it.entry.stamp().0);
-            let stamp = WITHDRAWAL_STAMPS_FROM
-                .saturating_add(Stamp::at_ms(clock::cluster_ms()).0)
-                .max(known.saturating_add(WITHDRAWAL_STAMP_LEAD));
+            let (half, at) =
+                (WITHDRAWAL_STAMPS_FROM / 2, Stamp::at_ms(until_ms.unwrap_or_else(clock::cluster_ms)).0);
+            let is_lasting = u64::from(until_ms.is_none());
+            let by_time = WITHDRAWAL_STAMPS_FROM + is_lasting * half + at.min(half - 1);
+            let stamp = by_time.max(known.saturating_add(WITHDRAWAL_STAMP_LEAD << is_lasting));
             replication.node.restore(ACCESS_CONTROL_SET, key, Some(value), Stamp(stamp), now);
             self.pass_access_entry_to_broker(&replication.node, key);
         });

@@ -22,7 +22,10 @@ impl ReplicatedSets {
         let (losses, me) = (&self.context.blocks().losses, self.context.me());
         for (key, notice) in losses.unknown.take_unshared() {
             let text = notice.text();
-            tracing::warn!(cause = notice.reason, "{text} `rumormq backlogs --seen` clears this warning");
+            tracing::warn!(
+                cause = notice.reason,
+                "{text} To clear this warning, check whether clients published then, and run `rumormq backlogs --seen`"
+            );
             self.context.events.note(NewClusterEvent { subject: EventSubject::Node, node: None, text });
             self.write_access(
                 key.as_bytes(),

@@ -9,6 +9,8 @@ use crate::backlog::{CLOCK_STEP_MIN_MS, LateDowntime};
 
 /// For this long after the start of a whole cluster, a step forward of its time makes up for the downtime.
 const FIRST_CLOCK_STEP_WITHIN: Duration = Duration::from_secs(3600);
+/// Nodes that boot together correct each other by up to this much, before their clocks are set.
+const SMALL_CORRECTION_MS_MAX: u64 = 600_000;
 
 /// The downtime that a node has not counted yet.
 #[derive(Debug)]
@@ -19,6 +21,8 @@ pub struct UncountedDowntime {
     /// The microseconds by which the cluster's time had moved when all downtime was counted.
     counted_us: i64,
     was_trusted: bool,
+    /// Whether the boot is corrected, so that further steps are no downtime.
+    is_corrected: bool,
 }
 
 impl UncountedDowntime {
@@ -31,12 +35,14 @@ impl UncountedDowntime {
             restored,
             counted_us: moved_us - skipped.as_micros() as i64,
             was_trusted: false,
+            is_corrected: false,
         }
     }
 
     /// Returns whether a step forward corrects this node's boot. `has_witness` says that a member has run throughout the downtime.
     pub fn is_open(&self, has_witness: bool, now: Instant) -> bool {
-        !self.was_trusted || !has_witness && now < self.restored + FIRST_CLOCK_STEP_WITHIN
+        !self.was_trusted
+            || !self.is_corrected && !has_witness && now < self.restored + FIRST_CLOCK_STEP_WITHIN
     }
 
     /// Handles a trusted time, which has moved by `moved_us` since the process began. Returns the downtime that it shows.
@@ -44,7 +50,9 @@ impl UncountedDowntime {
         self.was_trusted = true;
         let ms =
             u64::try_from((moved_us - self.counted_us) / 1000).ok().filter(|ms| *ms >= CLOCK_STEP_MIN_MS)?;
-        self.counted_us = moved_us;
+        (self.counted_us, self.is_corrected) = (moved_us, ms > SMALL_CORRECTION_MS_MAX);
+        // The distance from a clock that was never set is no downtime.
+        (self.before_ms >= super::EARLIEST_REAL_TIME_MS).then_some(())?;
         Some(LateDowntime {
             before_ms: self.before_ms,
             restored: self.restored,

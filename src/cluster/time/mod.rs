@@ -38,6 +38,8 @@ const CLOCK_JUMP_SETTLE_TIME: Duration = Duration::from_secs(30);
 const CLOCK_VOTE_VALID_FOR: Duration = Duration::from_secs(20);
 /// How long a corrected wall clock is still reported as wrong, and how long a member's last clock reading is kept.
 const CLOCK_READING_RETENTION: Duration = Duration::from_secs(600);
+/// A clock that shows an earlier time, in milliseconds since 1970, has never been set. This is in 2010.
+pub const EARLIEST_REAL_TIME_MS: u64 = 1_262_304_000_000;
 /// The latest plausible time, in microseconds since 1970. Later times from a peer are ignored.
 const PLAUSIBLE_UNIX_MICROS_MAX: u64 = 1 << 54;
 
@@ -175,8 +177,24 @@ impl ClusterClock {
         // A member with another time may be about to lose its vote, too.
         let counts =
             |it: &ClockBallot| !known.is_confirmed || it.time.unsigned_abs() <= SAME_TIME_TOLERANCE_US;
-        for wall in Vec::from_iter(known.recent_ballots().filter(counts).filter_map(|it| it.wall)) {
-            known.trust.handle_voter(wall - clock::wall_offset_us());
+        let recent = known
+            .members
+            .iter()
+            .filter(|(_, it)| clock::since(it.at) < CLOCK_VOTE_VALID_FOR && counts(&it.ballot));
+        let is_new = |name: &NodeName| self.former_members.iter().all(|it| it.name != *name);
+        for (wall, is_new) in
+            Vec::from_iter(recent.filter_map(|(name, it)| Some((it.ballot.wall?, is_new(name)))))
+        {
+            known.trust.handle_voter(wall - clock::wall_offset_us(), is_new);
+        }
+        // A node without a past takes that of the members which go on from their last run.
+        let resumed =
+            known.recent_ballots().filter(|it| it.wall.is_none() && !it.is_confirmed).map(|it| it.time).max();
+        if let Some(lead) = resumed.filter(|lead| {
+            self.last_run_us == 0 && !known.is_confirmed && *lead > WALL_CLOCK_TOLERANCE_US as i64
+        }) {
+            known.floor_us = clock::cluster_us() + lead as u64;
+            known.trust = ClockTrust::of_new_clock(clock::wall_offset_us() - lead);
         }
         // Nodes that have booted together may have confirmed each other. A witness knows better.
         let defers = known.has_new_witness();

@@ -17,8 +17,9 @@ pub enum ClockTrust {
     /// It has a vote.
     #[default]
     Sound,
-    /// It was before the node's last run, or behind the cluster that the node has joined. That is how machines without a battery
-    /// boot, so waiting gives it no vote.
+    /// It is before the node's last run. A new member's clock does not outweigh that, because that member has no past.
+    BeforeLastRun,
+    /// It was behind the cluster that the node has joined. That is how machines without a battery boot, so waiting gives it no vote.
     Behind,
     /// It was ahead of the cluster that the node has joined, and has no vote until this time.
     Ahead(Instant),
@@ -28,7 +29,7 @@ impl ClockTrust {
     /// Returns the standing of a clock that is so many microseconds ahead of the node's last run, at a start or after it was set.
     pub fn of_new_clock(after_last_run_us: i64) -> ClockTrust {
         if after_last_run_us < -(WALL_CLOCK_TOLERANCE_US as i64) {
-            ClockTrust::Behind
+            ClockTrust::BeforeLastRun
         } else {
             ClockTrust::Sound
         }
@@ -36,7 +37,7 @@ impl ClockTrust {
 
     /// Handles that a starting node has taken the confirmed time of others, of which its clock is `offset_us` ahead.
     pub fn handle_joined(&mut self, offset_us: i64, now: Instant) {
-        if offset_us.unsigned_abs() > CLOCK_AGREEMENT_TOLERANCE_US {
+        if offset_us.unsigned_abs() > CLOCK_AGREEMENT_TOLERANCE_US && *self != ClockTrust::BeforeLastRun {
             *self = if offset_us < 0 {
                 ClockTrust::Behind
             } else {
@@ -46,8 +47,10 @@ impl ClockTrust {
     }
 
     /// Handles the clock of a member that has a vote, and is so many microseconds ahead of this one.
-    pub fn handle_voter(&mut self, difference_us: i64) {
-        if difference_us.unsigned_abs() <= CLOCK_AGREEMENT_TOLERANCE_US {
+    pub fn handle_voter(&mut self, difference_us: i64, is_new_member: bool) {
+        if difference_us.unsigned_abs() <= CLOCK_AGREEMENT_TOLERANCE_US
+            && !(is_new_member && *self == ClockTrust::BeforeLastRun)
+        {
             *self = ClockTrust::Sound;
         }
     }
@@ -56,7 +59,7 @@ impl ClockTrust {
     pub fn has_vote(self, now: Instant) -> bool {
         match self {
             ClockTrust::Sound => true,
-            ClockTrust::Behind => false,
+            ClockTrust::BeforeLastRun | ClockTrust::Behind => false,
             ClockTrust::Ahead(until) => now >= until,
         }
     }

@@ -11,7 +11,7 @@ use tokio::time::timeout_at;
 
 use super::ClusterTransport;
 use crate::cluster::network::link::probe_peer_hello;
-use crate::cluster::time::CLOCK_VOTERS_MAX;
+use crate::cluster::time::{CLOCK_VOTERS_MAX, EARLIEST_REAL_TIME_MS};
 use crate::machine::{clock, socket, spawn_in};
 use crate::thin::SmallCodeSort;
 
@@ -54,6 +54,11 @@ impl ClusterTransport {
             starts = self
                 .sync_time_with_members(last_ms, gap.is_none_or(|gap| gap > CLOCK_VOTE_AFTER_DOWNTIME))
                 .await;
+        }
+        if last_ms < EARLIEST_REAL_TIME_MS && clock::cluster_ms() >= EARLIEST_REAL_TIME_MS {
+            // The last run had a clock that was never set, so the difference is a step.
+            let skipped = Duration::from_millis(clock::cluster_ms() - last_ms);
+            return Downtime { until_ms: 0, skipped, put_off: Duration::ZERO, unconfirmed: Duration::ZERO };
         }
         let gap = Duration::from_millis(if time.has_agreeing_member() {
             0

@@ -56,7 +56,7 @@ impl Drop for Disk {
 /// Reads the data directory of a stopped node.
 pub fn identity(dir: &Path) -> StoredIdentity {
     match DataDir::open(dir).expect("the node does not run").load_identity() {
-        Ok(FoundIdentity::Identity(identity)) => identity,
+        Ok(FoundIdentity::Identity(identity)) => *identity,
         other => panic!("{other:?}"),
     }
 }

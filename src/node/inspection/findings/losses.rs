@@ -73,6 +73,10 @@ impl HealthFindings<'_> {
                 "slow_consumer" => {
                     "Subscribers with QoS 0 were too slow: give them QoS 1, so that messages wait.".to_owned()
                 }
+                "disk_full" => {
+                    "They were refused while the disk was full, failed or hung, so their publishers know."
+                        .to_owned()
+                }
                 "bridge" => "One side of a bridge has refused them: the log there has the reason.".to_owned(),
                 "link_full" | "overtaken" => {
                     "Messages with QoS 0 do not wait for a slow node: publish with QoS 1.".to_owned()
