@@ -508,7 +508,7 @@ impl Operator {
             .flat_map(|other| [(node, other), (other, node)]);
         match (fault, is_on) {
             (Fault::Pause, true) => world.pause(node),
-            (Fault::Pause, false) if node % 2 == 0 => world.wake(node),
+            (Fault::Pause, false) if node.is_multiple_of(2) => world.wake(node),
             (Fault::Pause, false) => world.resume(node),
             (Fault::Cut | Fault::Unplug | Fault::CutFrom(_) | Fault::Split(_), _) => {
                 ways.for_each(|way| world.network().cut(way, is_on))
