@@ -39,7 +39,7 @@ pub struct StoredIdentity {
     pub last_run: LastIncarnationState,
 }
 
-/// What a node knows of the other members at its start.
+/// The other members, as a node remembers them at its start.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredMembers {
     /// Other members that it has met, at most 4,000.
@@ -58,7 +58,7 @@ pub struct StoredMembers {
     pub stops: BTreeMap<NodeName, CleanStop>,
 }
 
-/// What a member has left behind when it stopped.
+/// The state in which a member has stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CleanStop {
     /// The start that has stopped.

@@ -314,7 +314,7 @@ fn stored_entries(script: &mut Script, node: HostId) -> u64 {
     rumormq::store::check(directory.path("").as_ref()).expect("a data directory").entries
 }
 
-/// What a cluster uses: members, entries on the first node's disk, bytes of backlogs, and bytes on the wire in ten idle minutes.
+/// Returns the use of a cluster: members, entries on the first node's disk, bytes of backlogs, and bytes on the wire in ten idle minutes.
 fn footprint(script: &mut Script) -> [f64; 4] {
     pass(script, 2 * HOUR);
     let sum = |script: &mut Script, name| -> f64 {

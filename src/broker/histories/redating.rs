@@ -24,7 +24,7 @@ pub(super) struct HistoryTimestampRepair {
 
 impl Histories {
     /// Corrects the timestamps of some of the records that were made while the clock was wrong. Called periodically.
-    pub(super) fn repair_future_timestamps(&self) {
+    pub(super) fn repair_wrong_timestamps(&self) {
         let mut redating = self.redating.lock();
         for _ in 0..RESTAMPED_HISTORY_PAGES_PER_TICK {
             *redating = redating.take().or_else(|| self.begin_timestamp_repair());

@@ -107,7 +107,7 @@ impl Histories {
 
     /// Deletes the records beyond `max_age` and `max_bytes`. Called periodically, once the configuration is known.
     pub(in crate::broker) fn delete_records_past_retention(&self) {
-        self.repair_future_timestamps();
+        self.repair_wrong_timestamps();
         let (mut parts, now, mut turn) = (self.parts(), self.now(), 0..DELETED_HISTORY_PAGES_PER_TICK);
         if parts.is_empty() {
             return;

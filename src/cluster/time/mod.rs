@@ -174,28 +174,7 @@ impl ClusterClock {
     /// of the cluster, including members that are down. Returns the downtime that has become known.
     pub(super) fn decide(&self, members: usize) -> Option<LateDowntime> {
         let mut known = self.known.lock();
-        // A member with another time may be about to lose its vote, too.
-        let counts =
-            |it: &ClockBallot| !known.is_confirmed || it.time.unsigned_abs() <= SAME_TIME_TOLERANCE_US;
-        let recent = known
-            .members
-            .iter()
-            .filter(|(_, it)| clock::since(it.at) < CLOCK_VOTE_VALID_FOR && counts(&it.ballot));
-        let is_new = |name: &NodeName| self.former_members.iter().all(|it| it.name != *name);
-        for (wall, is_new) in
-            Vec::from_iter(recent.filter_map(|(name, it)| Some((it.ballot.wall?, is_new(name)))))
-        {
-            known.trust.handle_voter(wall - clock::wall_offset_us(), is_new);
-        }
-        // A node without a past takes that of the members which go on from their last run.
-        let resumed =
-            known.recent_ballots().filter(|it| it.wall.is_none() && !it.is_confirmed).map(|it| it.time).max();
-        if let Some(lead) = resumed.filter(|lead| {
-            self.last_run_us == 0 && !known.is_confirmed && *lead > WALL_CLOCK_TOLERANCE_US as i64
-        }) {
-            known.floor_us = clock::cluster_us() + lead as u64;
-            known.trust = ClockTrust::of_new_clock(clock::wall_offset_us() - lead);
-        }
+        self.review_own_vote(&mut known);
         // Nodes that have booted together may have confirmed each other. A witness knows better.
         let defers = known.has_new_witness();
         known.has_witness |= defers;
@@ -235,6 +214,29 @@ impl ClusterClock {
         }
         let is_trusted = known.is_confirmed || known.has_agreeing_clock();
         known.downtime.as_mut().filter(|_| is_booting && is_trusted)?.handle_trusted_time(clock::moved_us())
+    }
+
+    /// Decides from the members' clocks whether this machine's clock has a vote.
+    fn review_own_vote(&self, known: &mut KnownClocks) {
+        // A member with another time may be about to lose its vote, too.
+        let counts =
+            |it: &ClockBallot| !known.is_confirmed || it.time.unsigned_abs() <= SAME_TIME_TOLERANCE_US;
+        let recent = known.members.iter().filter(|(_, it)| it.is_recent() && counts(&it.ballot));
+        let is_new = |name: &NodeName| self.former_members.iter().all(|it| it.name != *name);
+        for (wall, is_new) in
+            Vec::from_iter(recent.filter_map(|(name, it)| Some((it.ballot.wall?, is_new(name)))))
+        {
+            known.trust.handle_voter(wall - clock::wall_offset_us(), is_new);
+        }
+        // A node without a past takes that of the members which go on from their last run.
+        let resumed =
+            known.recent_ballots().filter(|it| it.wall.is_none() && !it.is_confirmed).map(|it| it.time).max();
+        if let Some(lead) = resumed.filter(|lead| {
+            self.last_run_us == 0 && !known.is_confirmed && *lead > WALL_CLOCK_TOLERANCE_US as i64
+        }) {
+            known.floor_us = clock::cluster_us() + lead as u64;
+            known.trust = ClockTrust::of_new_clock(clock::wall_offset_us() - lead);
+        }
     }
 
     /// Notes that the node has restored its state, as if it had been down for `skipped` less.
@@ -303,6 +305,13 @@ impl ClusterClock {
     }
 }
 
+impl MemberClock {
+    /// Returns whether the reading still counts in a vote.
+    fn is_recent(&self) -> bool {
+        clock::since(self.at) < CLOCK_VOTE_VALID_FOR
+    }
+}
+
 impl KnownClocks {
     /// Returns the state of this node's clocks. Notes a jump of the wall clock, and warns if that clock is wrong.
     fn own_state(&mut self) -> ClockState {
@@ -323,9 +332,7 @@ impl KnownClocks {
     }
 
     fn has_new_witness(&self) -> bool {
-        let is_witness = |it: &MemberClock| {
-            it.is_witness && it.ballot.is_confirmed && clock::since(it.at) < CLOCK_VOTE_VALID_FOR
-        };
+        let is_witness = |it: &MemberClock| it.is_witness && it.ballot.is_confirmed && it.is_recent();
         !self.has_witness && self.members.values().any(is_witness)
     }
 
@@ -339,7 +346,7 @@ impl KnownClocks {
     }
 
     fn recent_ballots(&self) -> impl Iterator<Item = ClockBallot> {
-        self.members.values().filter(|it| clock::since(it.at) < CLOCK_VOTE_VALID_FOR).map(|it| it.ballot)
+        self.members.values().filter(|it| it.is_recent()).map(|it| it.ballot)
     }
 
     fn largest_lead_us(&self) -> u64 {

@@ -14,14 +14,14 @@ const AHEAD_CLOCK_PROBATION: Duration = Duration::from_secs(3600);
 /// The standing of a machine's clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ClockTrust {
-    /// It has a vote.
+    /// The clock has a vote.
     #[default]
     Sound,
-    /// It is before the node's last run. A new member's clock does not outweigh that, because that member has no past.
+    /// The clock is before the node's last run. A new member's clock does not outweigh that, because that member has no past.
     BeforeLastRun,
-    /// It was behind the cluster that the node has joined. That is how machines without a battery boot, so waiting gives it no vote.
+    /// The clock was behind the cluster that the node has joined. That is how machines without a battery boot, so waiting gives it no vote.
     Behind,
-    /// It was ahead of the cluster that the node has joined, and has no vote until this time.
+    /// The clock was ahead of the cluster that the node has joined, and has no vote until this time.
     Ahead(Instant),
 }
 

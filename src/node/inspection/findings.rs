@@ -26,7 +26,7 @@ use crate::thin::{CollectBTree, SmallCodeSort};
 /// The age from which messages between live nodes are late, in seconds.
 pub(super) const INTER_NODE_LAG_WARNING_SECS: f64 = 5.0;
 
-/// What the answering node knows of the members, beyond their reports.
+/// The answering node's facts about the members, beyond their reports.
 #[derive(Default)]
 pub(super) struct MemberFacts {
     /// The members of the previous release.

@@ -75,7 +75,7 @@ pub enum Standing {
     Left,
 }
 
-/// What to do with a start that has been down for `forget_after`.
+/// The verdict on a start that has been down for `forget_after`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OverdueVerdict {
     /// Begin to wait for its persistent sessions only.
