@@ -7,10 +7,13 @@ use std::time::{Duration, Instant};
 use rumormq::admin::view::{
     ClusterView, HeadView, MemberState, RetainedPage, RetainedView, RouteView, RoutesPage,
 };
-use support::processes::{PATIENCE, Process};
+use support::processes::Process;
 
 /// How often the nodes are compared.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
+/// The time after which nodes that disagree count as stuck. On a busy machine, nodes measure a slow network, and space their
+/// repairs by its round trips.
+const PATIENCE: Duration = Duration::from_secs(90);
 
 /// The data that a node shows.
 #[derive(Clone, Debug)]
@@ -109,7 +112,7 @@ pub fn assert_equal(nodes: &[&Process]) {
         let shown: Option<Vec<Shown>> = nodes.iter().map(|node| Shown::by(node)).collect();
         wrong = shown.map_or_else(|| vec!["a node does not answer".to_owned()], |shown| differences(&shown));
         if wrong.is_empty() {
-            return;
+            return println!("the nodes agree after {:.1?}", began.elapsed());
         }
         std::thread::sleep(LOOK_EVERY);
     }
