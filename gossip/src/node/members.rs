@@ -22,6 +22,9 @@ use crate::set::ReplicatedSet;
 
 /// The round trips within which the membership has judged a new member.
 const NEW_MEMBER_VERDICT_ROUND_TRIPS: u32 = 64;
+/// The least time for that, unless the member's link has closed. A newcomer has measured no round trip yet, and its seed's queue
+/// may be full of answers to other newcomers. A quiet link that stays silent is closed after this time, too.
+const NEW_MEMBER_VERDICT_MIN: Duration = Duration::from_secs(15);
 
 /// This node's knowledge of another incarnation.
 #[derive(Debug)]
@@ -471,8 +474,10 @@ impl Node {
             .unlinked_at
             .is_some_and(|at| now.saturating_duration_since(at) <= self.config.evidence_window);
         // On a slow or lossy network, the first verdict on a new member takes a while. The link that vouched may be replaced meanwhile.
+        let is_new = member.is_new(now)
+            || !self.has_periodic_links && now < member.first_seen + NEW_MEMBER_VERDICT_MIN;
         let awaits_verdict = member.is_live()
-            && (member.unlinked_at.is_none() && member.is_new(now)
+            && (member.unlinked_at.is_none() && is_new
                 || now < member.first_seen + NEW_MEMBER_VERDICT_ROUND_TRIPS * self.round_trip);
         let state = member.state_now(vouched, just_unlinked || awaits_verdict);
         self.set_state(incarnation_id, state, now);

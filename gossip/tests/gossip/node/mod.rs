@@ -2,6 +2,7 @@
 
 mod between;
 mod gathering;
+mod newcomers;
 mod registers;
 mod script;
 mod transfers;
