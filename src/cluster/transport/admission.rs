@@ -28,7 +28,8 @@ impl ClusterTransport {
         handshake: Duration,
         now: Instant,
     ) -> Result<(), LinkError> {
-        const ASK_AGAIN_AFTER: Duration = Duration::from_millis(2500);
+        // The longest time in which the peer notices a silent death, on a LAN that loses many packets.
+        const ASK_AGAIN_AFTER: Duration = Duration::from_secs(5);
         // The peer may list this process itself: on a link that was dialled at the same time, or on one from before
         // this node took a later incarnation number.
         let own = [me.incarnation, self.context.config.incarnation_id.incarnation];
