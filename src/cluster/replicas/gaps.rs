@@ -127,7 +127,8 @@ impl Replicas {
         if unknown.keys(|it| it.node == me).is_empty() {
             return;
         }
-        let running = Vec::from_iter(self.own.lock().incarnations.iter().map(|it| it.incarnation.0));
+        let mut running = Vec::from_iter(self.own.lock().incarnations.iter().map(|it| it.incarnation.0));
+        running.push(self.context.config.incarnation_id.incarnation.0);
         let restored = self.context.config.last_run.start.filter(|_| self.life.lock().is_restored());
         let is_void = |notice: &UnknownLoss| {
             let is_on_disk =

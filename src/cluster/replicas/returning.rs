@@ -14,10 +14,9 @@ use crate::cluster::wire::{
     AWAITED_KEEPERS_KEY, LAST_FOUND_INCARNATION_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED,
     origin_id_of,
 };
-use crate::custody::DiskStateCompleteness;
 use crate::custody::{
-    LifecycleStep, NodeLifecycle, NodePhase, QuestionRoundPauseRange, RecoveredIncarnations, RecoveryAnswer,
-    RecoveryStage, RecoveryView, RoundAnswers, StateOnDisk,
+    DiskStateCompleteness, IncarnationEnd, LifecycleStep, NodeLifecycle, NodePhase, QuestionRoundPauseRange,
+    RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RecoveryView, RoundAnswers, StateOnDisk,
 };
 use crate::machine::clock;
 use crate::topic::TopicFilter;
@@ -144,7 +143,12 @@ impl Replicas {
     /// them.
     pub(in crate::cluster) fn report_lost_between(&self, found: Incarnation, settled: &IncarnationId) {
         let mut lost = self.context.roster().starts_of(&settled.name);
-        lost.retain(|it| found < it.incarnation && it < settled);
+        // A process that starts with its clock behind closes its first links, and takes a later incarnation before it is ready.
+        let has_never_joined = |it: &IncarnationId| {
+            self.context.members.founded(it).flatten().is_none()
+                && self.context.end_of(it, clock::now()) == IncarnationEnd::Crashed
+        };
+        lost.retain(|it| found < it.incarnation && it < settled && !has_never_joined(it));
         if !self.gaps.is_news(&lost) {
             return;
         }
