@@ -42,6 +42,8 @@ impl BrokerContext {
                 BacklogReceiver::Group(share),
                 || lost,
             );
+            // The loaded messages have to be saved one by one again.
+            self.activity.note();
         }
         cluster.shared.note_room(share);
     }
