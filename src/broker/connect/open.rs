@@ -287,6 +287,7 @@ impl ClientConnector {
             client.begin_claim();
         }
         (state.record.shipped, state.record.was_shipped, state.record.departs) = (false, false, false);
+        state.record.is_from_replica = false;
         state.session.handle_connected(negotiated);
         if connect.clean_start && state.record.expiry.is_zero() {
             state.session.make_transient();

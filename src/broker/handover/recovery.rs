@@ -112,7 +112,10 @@ impl SessionInstaller {
             return Ok(false);
         }
         if let Some(client) = self.sessions.find(id) {
-            client.lock().session.meet_origins(&unheard, false);
+            let mut state = client.lock();
+            state.session.meet_origins(&unheard, false);
+            state.record.is_from_replica = true;
+            drop(state);
             self.sessions.note_adopted(&client);
             let is_own = of.name == *cluster.context.name_of_node();
             if !is_own && !cluster.context.has_seen_end_of(&of.name, clock::now()) {

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use super::JobQueues;
 use super::lending::QUEUE_JOBS_PER_PASS_MAX;
 use super::table::ServedQueue;
-use crate::backlog::{Backlog, BacklogReceiver, BacklogRemovalReason, LossReason};
+use crate::backlog::{Backlog, BacklogReceiver, LossReason};
 use crate::backlog::{Retention, RetentionConfigTable};
 use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::shared::NamedBacklogs;
@@ -43,12 +43,8 @@ impl JobQueues {
                     self.note_jobs_available(share);
                     return false;
                 }
-                let lost = jobs.drop_oldest(share);
-                blocks.note_messages_removed(
-                    BacklogRemovalReason::Loss(LossReason::Limit),
-                    BacklogReceiver::Group(share),
-                    || lost,
-                );
+                let (exit, lost) = (jobs.loss_of_oldest(share, LossReason::Limit), jobs.drop_oldest(share));
+                blocks.note_messages_removed(exit, BacklogReceiver::Group(share), || lost);
                 dropped += 1;
             }
         }

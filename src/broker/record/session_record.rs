@@ -53,6 +53,8 @@ pub struct SessionRecord {
     pub shipped: bool,
     /// Whether the session's messages were sent to another node, which may have them.
     pub was_shipped: bool,
+    /// Whether the session was continued from a replica, and its client has not connected since. The client may have had its messages.
+    pub is_from_replica: bool,
     /// Whether the session has ended. Tasks that still have a reference must not use it.
     pub ended: bool,
     /// How the session relates to other sessions of this client, such as one across a partition, for merging them.
@@ -146,11 +148,11 @@ impl SessionRecord {
         !self.ended && !self.shipped
     }
 
-    /// Classifies messages that the session drops as lost, or only possibly lost. Another node may have them too while
+    /// Classifies messages that the session drops as lost, or only possibly lost. A replica may be outdated. Another node may have them too while
     /// the session moves, and until this starting node (see `phase`) has learned which of its sessions were continued
     /// elsewhere.
     pub fn loss(&self, reason: LossReason, phase: NodePhase) -> BacklogRemovalReason {
-        match self.departs || self.was_shipped || phase < NodePhase::Serving {
+        match self.departs || self.was_shipped || self.is_from_replica || phase < NodePhase::Serving {
             true => BacklogRemovalReason::PossibleLoss(reason),
             false => BacklogRemovalReason::Loss(reason),
         }

@@ -92,7 +92,10 @@ impl RuleRunner {
                 taken += row.len();
                 taken <= bytes || taken == row.len()
             };
-            rows.take_while(has_room).collect()
+            let rows = Vec::from_iter(rows.take_while(has_room));
+            // The budget may drop a row while it is on its way to the target.
+            rows.last().inspect(|(place, _)| waiting.note_maybe_delivered(key, *place));
+            rows
         })
     }
 

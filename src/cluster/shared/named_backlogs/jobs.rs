@@ -88,9 +88,14 @@ impl NamedBacklogs {
     /// Puts jobs that were taken out for workers back into the backlog, at their original positions.
     pub fn take_back(&mut self, share: &Arc<SubscriptionFilter>, mut places: Vec<u64>) {
         places.sort_unstable();
-        self.change_named_backlog(&share.into(), |NamedBacklog { backlog, lent, .. }| {
-            backlog.insert_in_memory(places.iter().filter_map(|place| lent.remove(place)).collect());
-        });
+        self.change_named_backlog(
+            &share.into(),
+            |NamedBacklog { backlog, lent, returned_through, .. }| {
+                *returned_through =
+                    places.last().map_or(*returned_through, |last| *last.max(returned_through));
+                backlog.insert_in_memory(places.iter().filter_map(|place| lent.remove(place)).collect());
+            },
+        );
     }
 
     /// Replaces the message of a job that is with a worker or paused.

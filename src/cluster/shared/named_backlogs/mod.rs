@@ -56,7 +56,8 @@ struct NamedBacklog {
     free_places: Range<u64>,
     /// When the backlog is dropped, unless the group has a member by then.
     ends_at: Option<Instant>,
-    /// The highest position of a message that has come back from a member. Messages up to it may have been delivered.
+    /// The highest position of a message that has come back from a member, a disk or a replica. Messages up to it may have been
+    /// delivered.
     returned_through: u64,
 }
 
@@ -154,8 +155,13 @@ impl NamedBacklogs {
     /// one.
     pub fn note_returned(&mut self, kept: &mut SharedMessage) {
         self.place(kept);
-        let group = self.groups.entry(kept.share.clone()).or_default();
-        group.returned_through = group.returned_through.max(kept.entry.place);
+        self.note_maybe_delivered(&kept.share, kept.entry.place);
+    }
+
+    /// Notes that the messages of a backlog up to this position may reach their receiver, although they stay in the backlog.
+    pub fn note_maybe_delivered(&mut self, share: &Arc<SubscriptionFilter>, through: u64) {
+        let group = self.groups.entry(share.clone()).or_default();
+        group.returned_through = group.returned_through.max(through);
     }
 
     fn next_backlog_position(&mut self, key: &BacklogKey) -> u64 {
@@ -428,6 +434,9 @@ impl NamedBacklogs {
                 }
             }
         }
+        // A replica lacks the last acknowledgements of the members.
+        let group = self.backlog_or_default(key);
+        group.returned_through = group.returned_through.max(group.free_places.start.saturating_sub(1));
     }
 
     /// Restores a group's messages from before a restart. Call this before any message gets a position.
@@ -440,7 +449,8 @@ impl NamedBacklogs {
             ..entry
         });
         let entries = entries.collect();
-        self.backlog_or_default(key).saved = SavedMessageRuns::of(&runs);
+        let group = self.backlog_or_default(key);
+        (group.saved, group.returned_through) = (SavedMessageRuns::of(&runs), last.unwrap_or_default());
         self.change_backlog_entries(key, |backlog| {
             runs.into_iter().for_each(|run| backlog.insert_run(run));
             backlog.insert_in_memory(entries);
