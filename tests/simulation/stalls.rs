@@ -35,3 +35,18 @@ fn a_publisher_does_not_wait_behind_a_backlog_that_cannot_be_read() {
         }
     });
 }
+
+#[test]
+fn a_puback_waits_one_second_for_a_silent_node() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let other = if script.keeper_of(1) == 2 { 3 } else { 2 };
+        let (subscriber, publisher) = (script.client(other, "s"), script.client(1, "p"));
+        script.subscribe(&subscriber, "t");
+        script.nodes.world.pause(other);
+        let began = script.nodes.world.now();
+        script.publish(&publisher, "t", "0", false);
+        let waited = script.nodes.world.now() - began;
+        assert!((900..1500).contains(&waited), "{waited} ms");
+    });
+}

@@ -156,8 +156,9 @@ const ESTABLISHED: Duration = Duration::from_secs(20);
 /// Checks how soon all members notice a crash in a cluster of this `age`.
 async fn time_to_detect(size: usize, loss_percent: u64, age: Duration, trials: usize) {
     let mut times = Vec::new();
-    for _ in 0..trials {
-        let network = Network::new(loss_percent, seed());
+    // The seeds are fixed, because the slowest of many trials is judged.
+    for seed in 0..trials as u64 {
+        let network = Network::new(loss_percent, seed);
         let mut nodes = cluster(&network, size).await;
         tokio::time::sleep(age).await;
         let victim = nodes.pop().unwrap();

@@ -1,7 +1,5 @@
 //! P1: a node joins through any live member, and finds the others by itself.
 
-use std::time::{Duration, Instant};
-
 use support::client::Q1;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, free_address, start_cluster};
 
@@ -19,9 +17,8 @@ fn p1_join_anywhere_a_chain_of_seeds_becomes_a_mesh() {
 
 #[test]
 fn p1_join_anywhere_a_node_without_seeds_is_a_cluster_of_one() {
-    let began = Instant::now();
-    let node = Launch::new("alone").start();
-    assert!(began.elapsed() < Duration::from_secs(5), "it waits for nobody");
+    // A node that waited for others would not become ready.
+    let node = Launch::new("alone").flag("--join-grace", "1h").start();
     await_converged(&[&node]);
     let mut client = subscriber(&node, "c", &["a"], Q1);
     time_of_puback(&mut connect(&node, "p"), "a", "x");
@@ -46,10 +43,7 @@ fn p1_join_anywhere_seeds_may_come_later() {
 #[test]
 fn p1_join_anywhere_a_seed_may_be_the_node_itself() {
     let own = free_address();
-    let began = Instant::now();
-    let first = Launch::new("first").cluster_addr(own).join(own).start();
-    println!("a node whose only seed is itself was ready after {:?}", began.elapsed());
-    assert!(began.elapsed() < PATIENCE / 2, "there is nobody to wait for");
+    let first = Launch::new("first").cluster_addr(own).join(own).flag("--join-grace", "1h").start();
     let address = free_address();
     let second = Launch::new("second").cluster_addr(address).join(address).join(own).start();
     await_converged(&[&first, &second]);

@@ -12,6 +12,7 @@ use crate::cluster::clients::{
     connect, message, messages_until, numbers, publish_numbers, subscriber, time_of_puback,
 };
 
+/// The simulation `stalls` checks that the wait ends in time.
 #[test]
 fn p4_puback_means_safe_beside_a_silent_node() {
     let nodes = start_cluster(2);
@@ -27,7 +28,6 @@ fn p4_puback_means_safe_beside_a_silent_node() {
     let waited = time_of_puback(&mut publisher, "a", "1");
     println!("PUBACK after {usual:?}, beside a silent node after {waited:?}");
     assert!(waited > Duration::from_millis(900), "the node may still have been about to answer: {waited:?}");
-    assert!(waited < Duration::from_millis(2000), "{waited:?}");
     assert_eq!(n1.metric("forward_unacked", &[]), 1.0, "it is kept");
     n2.thaw();
     assert_eq!(message(&mut subscriber), "0");

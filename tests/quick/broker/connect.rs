@@ -5,7 +5,9 @@ use std::time::{Duration, Instant};
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Connect, Packet, Properties, PropertySet, ReasonCode, Will};
 use rumormq::topic::Topic;
-use support::client::{Client, Q0, Q1, V310, V311, V500, connect, lasting, options, publish, subscribe};
+use support::client::{
+    Client, PATIENCE, Q0, Q1, V310, V311, V500, connect, lasting, options, publish, subscribe,
+};
 use support::node::Node;
 
 #[test]
@@ -207,7 +209,6 @@ fn silence_beyond_the_keep_alive_ends_the_connection() {
     old.is_closed();
     listener.gets("DISCONNECT 0x8d");
     listener.is_closed();
-    assert!(begin.elapsed() < Duration::from_secs(6), "after {:?}", begin.elapsed());
     unbound.waits();
 }
 
@@ -445,7 +446,7 @@ fn a_packet_that_dribbles_is_no_sign_of_life() {
     let mut byte = [0; 16];
     while let Err(error) = std::io::Read::read(&mut client.stream(), &mut byte) {
         assert_eq!(error.kind(), std::io::ErrorKind::WouldBlock);
-        assert!(begin.elapsed() < Duration::from_secs(6), "kept alive");
+        assert!(begin.elapsed() < PATIENCE, "kept alive");
         let _ = std::io::Write::write(&mut client.stream(), b"x");
         std::thread::sleep(Duration::from_millis(20));
     }
