@@ -433,6 +433,7 @@ impl Peer {
         }
         let patience = patience + 2 * state.stream.delay().total();
         state.letters.expire(now);
+        state.send_reliable_frames();
         if state.routed.is_some() {
             state.query_position_if_silent(now);
             // The stream may have been held back to keep in step with the other streams to the peer's site.

@@ -100,11 +100,15 @@ impl ReliableFrameSender {
         self.first > first
     }
 
-    /// Drops the letters that are too old.
+    /// Drops the letters that are too old. The peer has refused all that came behind a lost one, so those are sent again.
     pub fn expire(&mut self, now: Instant) {
+        let first = self.first;
         self.forget_while(|letters| {
             letters.waiting_since().is_some_and(|since| now >= since + UNCONFIRMED_FRAME_AGE_MAX)
         });
+        if self.first > first {
+            self.rewind();
+        }
     }
 
     /// Returns when the oldest unconfirmed frame was queued.
@@ -195,6 +199,21 @@ mod tests {
             got.extend(carry(&mut out, &mut to, || true));
             prop_assert_eq!(got, (0..steps.len() as u8).collect::<Vec<_>>());
         }
+    }
+
+    #[test]
+    fn a_lost_letter_does_not_block_a_steady_stream_of_later_ones() {
+        let (mut out, mut to, began) =
+            (ReliableFrameSender::default(), ReliableFrameReceiver::default(), Instant::now());
+        let mut got = Vec::new();
+        for number in 0..8 {
+            let now = began + UNCONFIRMED_FRAME_AGE_MAX / 4 * u32::from(number);
+            out.expire(now);
+            out.push(&incarnation_id(1), vec![number], now);
+            got.extend(carry(&mut out, &mut to, || number > 0));
+            out.handle_ack(&incarnation_id(1), to.next());
+        }
+        assert_eq!(got, [1, 2, 3, 4, 5, 6, 7]);
     }
 
     #[test]
