@@ -46,6 +46,8 @@ impl ForwardStream {
         self.handle_ack(0, u64::MAX, now, done);
         let waiting = self.log.publishes(self.first..=u64::MAX);
         self.give_up(usize::MAX, done);
+        // No batch will store this stream's forwards any more.
+        done.extend(self.awaiting_storage.drain(..).map(|(_, receipt)| receipt));
         self.dropped = CountedPublishIds::default();
         waiting
     }

@@ -163,6 +163,25 @@ mod tests {
     }
 
     #[test]
+    fn a_stream_that_ends_leaves_no_publisher_waiting_for_storage() {
+        let (now, budget) = (Instant::now(), Arc::new(ForwardBudget::new(usize::MAX, Arc::default())));
+        budget.wait_for_storage(true);
+        let (mut stream, mut done) = (ForwardStream::new(ForwardLimits::default(), budget), Vec::new());
+        let message = Arc::new(Message::new(Topic::new("t").unwrap(), ""));
+        stream.push(
+            PublishNumberAndStamp { number: 0, retained: None },
+            message,
+            None,
+            Some(receipt(1)),
+            now,
+        );
+        stream.handle_received_not_durable(1, &mut done);
+        assert!(done.is_empty());
+        stream.clear(now, &mut done);
+        assert_eq!(done.len(), 1);
+    }
+
+    #[test]
     fn publishers_wait_until_the_message_for_an_unreachable_node_is_on_disk() {
         let now = Instant::now();
         let budget = Arc::new(ForwardBudget::new(usize::MAX, Arc::default()));
