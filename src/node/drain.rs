@@ -5,7 +5,7 @@
 //! to another node. If a client does not return anywhere, its session is offered to another node. At the end all
 //! remaining messages are sent. The keeper takes over the publishes that wait for a delay when the node leaves.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -47,6 +47,8 @@ pub struct DrainDriver {
 struct ClientsLeftToDrain {
     /// Clients that must still be disconnected.
     connected: Vec<Arc<Client>>,
+    /// The clients that were told to go.
+    sent_off: BTreeSet<Box<str>>,
     /// Clients without a connection. Their sessions are not offered before the given time.
     away: VecDeque<(Instant, Arc<Client>)>,
     /// Clients whose sessions were offered at the given time.
@@ -168,6 +170,7 @@ impl DrainDriver {
             let Some(client) = remaining.connected.pop() else { return };
             if self.broker.intake.client_drain_state(&client) == ClientDrainState::Here {
                 self.broker.intake.send_off(&client);
+                remaining.sent_off.insert(client.id().into());
                 *may_go -= 1.0;
                 progress.clients_sent_away += 1;
             }
@@ -188,6 +191,10 @@ impl DrainDriver {
             && let Some((_, client)) = remaining.away.pop_front_if(|(due, _)| *due <= now)
         {
             match self.broker.intake.client_drain_state(&client) {
+                // Its CONNECT was still waiting for the session when the drain began.
+                ClientDrainState::Here if !remaining.sent_off.contains(client.id()) => {
+                    remaining.connected.push(client)
+                }
                 // The client is still disconnecting.
                 ClientDrainState::Here => {
                     remaining.away.push_back((now + DRAIN_CLIENT_RECONNECT_WAIT, client))
