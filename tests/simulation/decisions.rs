@@ -105,15 +105,14 @@ impl Decisions {
         }
     }
 
-    /// Returns the decisions that are not in force on a node.
-    pub fn undone(&self, nodes: &mut Nodes, node: HostId) -> Vec<Decision> {
+    /// Returns each decision, with whether it is in force on a node.
+    pub fn in_force(&self, nodes: &mut Nodes, node: HostId) -> Vec<(Decision, bool)> {
         let text = configuration(nodes, node);
         let mut is_user =
             |name: &str| nodes.ask(node, |view| view.inspection()?.user(name)).flatten().is_some();
         self.made
             .iter()
-            .filter(|it| it.exists != (text.contains(&it.name) || is_user(&it.name)))
-            .cloned()
+            .map(|it| (it.clone(), it.exists == (text.contains(&it.name) || is_user(&it.name))))
             .collect()
     }
 }

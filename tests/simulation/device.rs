@@ -9,7 +9,8 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{
-    Ack, Disconnect, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, Unsubscribe,
+    Ack, Disconnect, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
+    Unsubscribe,
 };
 use support::packets::Frame;
 use support::random::Random;
@@ -20,6 +21,7 @@ use crate::features::Feature;
 use crate::histories::{EARLIEST, GAP};
 use crate::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
 use crate::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
+use crate::nodes::FAR_BROKER;
 use crate::world::{self, HostId, Millis};
 
 /// The time between the end of a connection and the next attempt.
@@ -75,6 +77,8 @@ pub enum Habit {
     Flawed(Flaw),
     /// It reads the `[[history]]` from its oldest record, with QoS 1.
     Reader(Reader),
+    /// It is steady, on the other side of the bridge.
+    Bridged,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -117,7 +121,13 @@ impl Habit {
                 | Habit::QueueWorker
                 | Habit::Flawed(_)
                 | Habit::Reader(_)
+                | Habit::Bridged
         )
+    }
+
+    /// Returns whether the device is on another broker, which has a session in the cluster.
+    pub fn is_remote(self) -> bool {
+        matches!(self, Habit::Boxed | Habit::Bridged)
     }
 
     /// Returns whether the session outlives its connection.
@@ -139,7 +149,9 @@ pub enum Stage {
     Working,
     /// They all connect and stay, and publish nothing new.
     Settling,
-    /// They test their last change of a subscription.
+    /// They publish again, and those that move or sleep connect every few seconds. No fault begins or ends.
+    Calm,
+    /// They settle again, and test their last change of a subscription.
     Probing,
 }
 
@@ -238,6 +250,7 @@ impl Device {
             }
             let node = match self.habit {
                 Habit::Boxed => box_of(self.id).0,
+                Habit::Bridged => FAR_BROKER,
                 Habit::Reader(Reader::Steady) if !self.is_subscribed => nodes[0],
                 _ => *self.random.one_of(&nodes),
             };
@@ -252,6 +265,7 @@ impl Device {
                 ended: None,
             };
             plant.history.connections.push(connection);
+            plant.history.arrivals_on.push(Vec::new());
             node
         };
         let (id, status) = (self.plant.lock().history.client_id(self.id), format!("status/{}", self.id));
@@ -262,7 +276,10 @@ impl Device {
             lasts: self.habit.lasts(),
             will: (!self.habit.is_guest()).then_some((&status, &offline, None)),
         };
-        let (mut connection, is_present) = Connection::open(node, login).await?;
+        // In the calm phase, the checker decides what is too late.
+        let notice = self.plant.lock().history.notice;
+        let patience = notice * if self.stage() == Stage::Calm { 20 } else { 2 };
+        let (mut connection, is_present) = Connection::open_within(node, login, patience).await?;
         self.record(|connection| connection.opened = Some((now(), is_present)));
         self.resume(&mut connection, is_present).await?;
         let end = self.work(&mut connection).await?;
@@ -302,6 +319,7 @@ impl Device {
                 Habit::Worker => vec![CREW],
                 Habit::Twin => vec!["local/print"],
                 Habit::Boxed => vec!["down"],
+                Habit::Bridged => vec!["out"],
                 Habit::QueueWorker => vec![QUEUE],
                 Habit::Flawed(_) => vec!["$queue/orders"],
                 Habit::Reader(_) => vec![EARLIEST],
@@ -311,6 +329,8 @@ impl Device {
             filters.extend(reads_rows.then_some("written"));
             let reads_boxes = self.id == ROW_READER && self.plant.lock().history.has(Feature::Edges);
             filters.extend(reads_boxes.then_some(FROM_BOXES));
+            let reads_secrets = !self.habit.is_guest() && self.plant.lock().history.has(Feature::AccessRules);
+            filters.extend(reads_secrets.then_some("secret"));
             filters.extend([0, DISPLAY].contains(&self.id).then_some("status/+"));
             filters.extend((self.habit == Habit::Sleeping).then_some(WORKERS));
             let qos =
@@ -336,7 +356,7 @@ impl Device {
         let keep_alive = Duration::from_secs(KEEP_ALIVE_SECS.into());
         let leaves = match self.habit {
             Habit::Steady | Habit::Slow | Habit::Transient | Habit::Boxed | Habit::Flawed(_) => Millis::MAX,
-            Habit::Reader(Reader::Steady | Reader::Late) => Millis::MAX,
+            Habit::Reader(Reader::Steady | Reader::Late) | Habit::Bridged => Millis::MAX,
             Habit::Reader(Reader::Moving) => now() + self.between(3_000, 15_000),
             Habit::Forgotten => now() + 1_000,
             Habit::Moving | Habit::Worker => now() + self.between(5_000, 50_000),
@@ -365,12 +385,21 @@ impl Device {
                 Stage::Working if now() >= leaves => {
                     return Ok(*self.random.one_of(&[End::Goodbye, End::Vanished]));
                 }
-                Stage::Working if self.spares_network() => {}
-                Stage::Working if self.habit == Habit::Boxed => {
+                Stage::Working | Stage::Calm if self.spares_network() => {}
+                Stage::Calm
+                    if matches!(self.habit, Habit::Moving | Habit::Sleeping)
+                        && self.unfinished.is_empty()
+                        && self.random.below(8) == 0 =>
+                {
+                    return Ok(End::Goodbye);
+                }
+                Stage::Working | Stage::Calm if self.habit == Habit::Boxed => {
                     self.publish(connection, Kind::Up, QoS::AtLeastOnce).await?
                 }
                 _ if self.habit.is_guest() => {}
-                Stage::Working if self.unfinished.len() < UNFINISHED_MAX => self.act(connection).await?,
+                Stage::Working | Stage::Calm if self.unfinished.len() < UNFINISHED_MAX => {
+                    self.act(connection).await?
+                }
                 Stage::Probing if self.option.1 && !self.has_probed => {
                     self.has_probed = true;
                     self.publish(connection, Kind::Probe(self.option.0), QoS::AtLeastOnce).await?;
@@ -414,9 +443,14 @@ impl Device {
                 let bad = self.plant.lock().history.messages.iter().filter(is_bad).count();
                 Kind::Order { is_bad: bad < BAD_MAX && self.random.below(5) == 0 }
             }
+            18 if has(Feature::AccessRules) => Kind::Secret,
+            19 if has(Feature::Bridge) => return self.publish(connection, Kind::Out, QoS::AtLeastOnce).await,
             _ if has(Feature::Histories) && self.random.below(4) > 0 => Kind::Record,
             _ => Kind::Direct(self.random.below(devices)),
         };
+        if has(Feature::Unacknowledged) && matches!(kind, Kind::Direct(_)) && self.random.below(3) == 0 {
+            return self.publish(connection, kind, QoS::AtMostOnce).await;
+        }
         let qos = *self.random.one_of(&[QoS::AtLeastOnce, QoS::ExactlyOnce]);
         self.publish(connection, kind, qos).await
     }
@@ -436,6 +470,10 @@ impl Device {
     }
 
     async fn publish(&mut self, connection: &mut Connection, kind: Kind, qos: QoS) -> io::Result<()> {
+        let may_expire = matches!(kind, Kind::Direct(_)) && self.version() == ProtocolVersion::V500;
+        let expires =
+            may_expire && self.plant.lock().history.has(Feature::Expiry) && self.random.below(3) == 0;
+        let expiry_secs = expires.then(|| self.between(2, 60) as u32);
         let message = {
             let Plant { history, cut_sites, bulky, .. } = &mut *self.plant.lock();
             let is_bulky = matches!(kind, Kind::Direct(_))
@@ -449,8 +487,10 @@ impl Device {
                 kind,
                 qos,
                 is_bulky,
+                expiry_secs,
                 sent: Vec::new(),
                 acknowledged: None,
+                answered: (qos == QoS::AtMostOnce).then(now),
                 delivered: Vec::new(),
             });
             messages.len() - 1
@@ -458,7 +498,7 @@ impl Device {
         // The lowest and the highest identifier are those of subscriptions.
         self.last_packet = (self.last_packet + 1) % 60_000;
         let packet_id = PacketId::MIN.saturating_add(1 + self.last_packet);
-        self.unfinished.push((packet_id, Some(message)));
+        self.unfinished.extend((qos != QoS::AtMostOnce).then_some((packet_id, Some(message))));
         self.send(connection, message, packet_id).await
     }
 
@@ -468,10 +508,10 @@ impl Device {
         id: MessageId,
         packet_id: PacketId,
     ) -> io::Result<()> {
-        let (kind, qos, dup) = {
+        let (kind, qos, dup, message_expiry_interval_secs) = {
             let message = &mut self.plant.lock().history.messages[id];
             message.sent.push((now(), self.connection));
-            (message.kind, message.qos, message.sent.len() > 1)
+            (message.kind, message.qos, message.sent.len() > 1, message.expiry_secs)
         };
         let topic = match kind {
             Kind::Direct(to) => format!("inbox/{to}"),
@@ -487,19 +527,30 @@ impl Device {
             Kind::Task => "tasks".to_owned(),
             Kind::Local => "local/print".to_owned(),
             Kind::Up => "up".to_owned(),
+            Kind::Secret => "secret".to_owned(),
+            Kind::Out => "out".to_owned(),
             Kind::Down(to) => format!("edges/{}/down", box_of(to).1),
         };
         let (payload, retain) =
             (self.plant.lock().history.payload(id), matches!(kind, Kind::Reading | Kind::Online(_)));
+        let properties = PropertySet { message_expiry_interval_secs, ..PropertySet::EMPTY }.into();
         connection
-            .send(Packet::Publish(Publish { dup, retain, ..mqtt::publish(&topic, &payload, qos, packet_id) }))
+            .send(Packet::Publish(Publish {
+                dup,
+                retain,
+                properties,
+                ..mqtt::publish(&topic, &payload, qos, packet_id)
+            }))
             .await
     }
 
     async fn handle(&mut self, connection: &mut Connection, frame: &Frame) -> io::Result<()> {
         let answer = match frame.packet() {
             Packet::Publish(publish) => {
-                let packet_id = publish.packet_id.expect("no message has QoS 0");
+                let Some(packet_id) = publish.packet_id else {
+                    self.take(&publish);
+                    return Ok(());
+                };
                 if let Habit::Flawed(flaw) = self.habit
                     && self.stage() == Stage::Working
                     && self.refuses(flaw, &publish).await?
@@ -525,13 +576,11 @@ impl Device {
                 Packet::PubComp(ack(released.packet_id))
             }
             Packet::PubRec(answer) if !answer.reason.is_error() => {
-                self.acknowledge(answer.packet_id);
+                self.note_answer(answer.packet_id, true);
                 Packet::PubRel(ack(answer.packet_id))
             }
             Packet::PubAck(answer) | Packet::PubRec(answer) | Packet::PubComp(answer) => {
-                if !answer.reason.is_error() {
-                    self.acknowledge(answer.packet_id);
-                }
+                self.note_answer(answer.packet_id, !answer.reason.is_error());
                 self.unfinished.retain(|(id, _)| *id != answer.packet_id);
                 return Ok(());
             }
@@ -542,6 +591,7 @@ impl Device {
                     self.record(|connection| connection.subscribed = Some(now()));
                 } else {
                     self.option.1 = true;
+                    self.plant.lock().history.option_changes.insert(self.id, now());
                 }
                 return Ok(());
             }
@@ -580,6 +630,7 @@ impl Device {
                 let id = payload.split_once(':').map_or(payload, |(id, _)| id);
                 let id: MessageId = id.parse().expect("a message");
                 history.messages[id].delivered.push((now(), self.connection));
+                history.arrivals_on[self.connection].push((now(), id));
                 if matches!(self.habit, Habit::Reader(_)) {
                     history.records.entry(self.id).or_default().push(id);
                 }
@@ -591,12 +642,13 @@ impl Device {
         }
     }
 
-    fn acknowledge(&mut self, packet_id: PacketId) {
+    fn note_answer(&mut self, packet_id: PacketId, is_accepted: bool) {
         let unfinished = self.unfinished.iter_mut().find(|(id, _)| *id == packet_id);
         if let Some(message) = unfinished.and_then(|(_, message)| message.take()) {
             let Plant { history, busy, .. } = &mut *self.plant.lock();
-            history.messages[message].acknowledged = Some(now());
-            busy.insert(history.connections[self.connection].node);
+            history.messages[message].answered = Some(now());
+            history.messages[message].acknowledged = is_accepted.then(now);
+            busy.extend(is_accepted.then_some(history.connections[self.connection].node));
         }
     }
 

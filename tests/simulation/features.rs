@@ -1,11 +1,13 @@
 //! The settings, clients and kinds of messages that only some scenarios have.
 
-use rumormq::config::{Config, RuleConfig, TopicFilter};
+use rumormq::config::{Acl, Config, RuleConfig, TopicFilter};
 use rumormq::emulation::NetworkProfile;
 use support::random::Random;
 
 /// A steady, a slow, a moving and a sleeping device.
 pub const LATEST_ONLY: [usize; 4] = [0, 3, 5, 7];
+/// The devices that may not read the topic `secret`: one of each habit.
+pub const DENIED: [usize; 5] = [1, 3, 4, 6, 9];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
@@ -46,13 +48,23 @@ pub enum Feature {
     Urgent,
     /// The messages for the devices in [`LATEST_ONLY`] are `latest_only`, and so are jobs and records, which must all arrive.
     LatestOnly,
+    /// Some messages for single devices have QoS 0.
+    Unacknowledged,
+    /// Some messages for single devices expire within a minute.
+    Expiry,
+    /// All devices subscribe to a topic that access rules deny to some of them.
+    AccessRules,
+    /// A bridge of the cluster carries some messages to a device on another broker.
+    Bridge,
+    /// In a [`Feature::Mesh`], the operator also causes faults of nodes on which other nodes depend.
+    FailedRelays,
     /// The nodes are on the network with this name, and devices publish only as much as it can carry.
     Network(&'static str),
 }
 
 impl Feature {
     /// Each feature, with the share of the seeds that have it.
-    const SHARES: [(Feature, f64); 18] = [
+    const SHARES: [(Feature, f64); 23] = [
         (Feature::RareFaults, 0.7),
         (Feature::Sink, 0.25),
         (Feature::Delayed, 0.35),
@@ -71,6 +83,11 @@ impl Feature {
         (Feature::Leases, 0.2),
         (Feature::Urgent, 0.35),
         (Feature::LatestOnly, 0.25),
+        (Feature::Unacknowledged, 0.4),
+        (Feature::Expiry, 0.3),
+        (Feature::AccessRules, 0.3),
+        (Feature::Bridge, 0.2),
+        (Feature::FailedRelays, 0.5),
     ];
 
     /// Returns the features of a seed.
@@ -124,6 +141,13 @@ impl Feature {
             }
             Feature::Urgent => config.urgent = filters(&["all", "status/+"], &[1, 3, 4, 6, 7, 9]),
             Feature::LatestOnly => config.latest_only = filters(&[], &LATEST_ONLY),
+            Feature::AccessRules => {
+                let allowed =
+                    ["#", "$delayed/#", "$history/#", "$queue/#"].map(|it| format!("topic readwrite {it}\n"));
+                let denied = DENIED.map(|it| format!("client d{it}\ntopic denyread secret\n"));
+                config.acl_file =
+                    Some(Acl::parse(&(allowed.concat() + &denied.concat())).expect("access rules").into());
+            }
             Feature::Edges => crate::boxes::configure_hub(config),
             Feature::FlawedWorkers => {
                 config.queue.push(

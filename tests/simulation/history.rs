@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
+use rumormq::access::edge::edge_name;
 use rumormq::codec::packet::QoS;
 use support::random::Random;
 
+use crate::boxes::box_of;
 use crate::device::{Habit, ROW_READER};
-use crate::features::Feature;
+use crate::features::{DENIED, Feature};
 use crate::journal::Journal;
 use crate::operator::Fault;
 use crate::scenario::Room;
@@ -28,11 +30,22 @@ pub struct History {
     pub room: Room,
     pub layout: Option<crate::layout::Layout>,
     pub features: Vec<Feature>,
+    /// The time after a fault until all nodes have noticed it or its end, and have links again.
+    pub notice: Millis,
+    pub calm: Option<Calm>,
+    /// When the operator has copied the data directories.
+    pub snapshots_taken: Millis,
+    /// Whether the backup of that time was imported.
+    pub has_import: bool,
     pub journal: Journal,
     pub connections: Vec<Connection>,
     /// The times at which the box of a device has reached a node of the hub.
     pub uplinks: Vec<(Millis, DeviceId)>,
     pub messages: Vec<Message>,
+    /// The messages that have arrived on each connection, with their times.
+    pub arrivals_on: Vec<Vec<(Millis, MessageId)>>,
+    /// When each device has last been told that its optional filter is changed.
+    pub option_changes: BTreeMap<DeviceId, Millis>,
     /// The times at which the first device has got the will of a connection.
     pub wills: Vec<(Millis, ConnectionId)>,
     /// The records that each reader has got, in the order of their arrival. Many arrive in one millisecond.
@@ -41,16 +54,16 @@ pub struct History {
     /// The flag says that the gap is only a possible one.
     pub gaps: Vec<(Millis, ConnectionId, bool)>,
     pub incidents: Vec<Incident>,
-    /// The changes of the wiring, each with whether a cable loses a tenth of its packets or more from then on.
-    pub wirings: Vec<(Millis, bool)>,
     /// The retained messages of each node at the end, by topic.
     pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
     /// The last message of each topic below `status` that a device has got in its present session.
     pub last_values: BTreeMap<(DeviceId, String), String>,
     /// The nodes at the end, each with a member that it does not see alive, or a former one that it still misses.
     pub apart: Vec<(HostId, String)>,
-    /// The nodes at the end, each with a decision that is not in force there.
-    pub undone: Vec<(HostId, crate::decisions::Decision)>,
+    /// The nodes at the end, each with a decision and whether that is in force there.
+    pub decisions: Vec<(HostId, crate::decisions::Decision, bool)>,
+    /// The differences between the nodes' tables at the end.
+    pub diverged: Vec<String>,
     /// The dead letters at the end.
     pub dead_letters: Vec<MessageId>,
     /// The `session_copies` of each node at the end.
@@ -63,6 +76,18 @@ pub struct History {
     pub shown_losses: BTreeMap<HostId, (Millis, u64)>,
     /// The nodes whose unknown losses each node shows then.
     pub shown_unknown: BTreeMap<HostId, Vec<String>>,
+}
+
+/// The phase after the faults in which answers are timed, and its network.
+#[derive(Clone, Debug)]
+pub struct Calm {
+    pub time: Range<Millis>,
+    /// The properties of the worst link.
+    pub round_trip: Millis,
+    pub loss: f64,
+    pub bits_per_second: Option<u64>,
+    /// The most links between two nodes.
+    pub hops: u64,
 }
 
 /// A device's attempt to connect, and the connection if it has opened.
@@ -89,17 +114,20 @@ pub enum End {
     Lost,
 }
 
-/// A publish with QoS 1 or 2.
+/// A publish.
 #[derive(Clone, Debug)]
 pub struct Message {
     pub from: DeviceId,
     pub kind: Kind,
     pub qos: QoS,
     pub is_bulky: bool,
+    pub expiry_secs: Option<u32>,
     /// When and on which connections it was sent.
     pub sent: Vec<(Millis, ConnectionId)>,
     /// When PUBACK or PUBREC arrived without an error.
     pub acknowledged: Option<Millis>,
+    /// When any answer arrived. With QoS 0, when it was sent.
+    pub answered: Option<Millis>,
     /// When and on which connections devices have got it.
     pub delivered: Vec<(Millis, ConnectionId)>,
 }
@@ -135,6 +163,10 @@ pub enum Kind {
     Order { is_bad: bool },
     /// For the readers of the `[[history]]`.
     Record,
+    /// For all devices that the access rules allow to read it.
+    Secret,
+    /// For the device on the other side of the bridge.
+    Out,
 }
 
 /// A fault as it has happened.
@@ -154,6 +186,8 @@ pub struct Incident {
     pub has_disk: bool,
     /// Whether the node has said `session_copies` 2 just before, or has had all the time to make a replica.
     pub had_replica: bool,
+    /// Whether other nodes reach each other only through this one, and it fails them.
+    pub is_relay: bool,
 }
 
 /// Displays a time.
@@ -170,7 +204,8 @@ impl fmt::Display for Incident {
         let Incident { step, fault, node, time, .. } = self;
         write!(f, "step {step}: {} to {} n{node} {fault:?}", Seconds(time.start), Seconds(time.end))?;
         let disk = if self.has_disk { "" } else { ", no data directory" };
-        write!(f, "{disk}{}", if self.had_replica { "" } else { ", session_copies 1" })
+        let relay = if self.is_relay { ", a relay" } else { "" };
+        write!(f, "{disk}{relay}{}", if self.had_replica { "" } else { ", session_copies 1" })
     }
 }
 
@@ -185,6 +220,15 @@ impl History {
 
     pub fn client_id(&self, device: DeviceId) -> String {
         if self.devices[device] == Habit::Twin { "printer".to_owned() } else { format!("d{device}") }
+    }
+
+    /// Returns whether a report names the session in the cluster through which a device gets its messages.
+    pub fn is_receiver(&self, device: DeviceId, receiver: &str) -> bool {
+        match self.devices[device] {
+            Habit::Boxed => edge_name(receiver) == Some(box_of(device).1.as_str()),
+            Habit::Bridged => receiver.starts_with("$bridge/") && edge_name(receiver).is_none(),
+            _ => receiver == self.client_id(device),
+        }
     }
 
     /// Returns the payload of a message. No other one has the same.
@@ -205,6 +249,8 @@ impl History {
             | (_, Kind::Online(_) | Kind::Local) => false,
             (Habit::Reader(_), kind) => kind == Kind::Record,
             (Habit::Boxed, kind) => kind == Kind::Down(device),
+            (Habit::Bridged, kind) => kind == Kind::Out,
+            (_, Kind::Secret) => !DENIED.contains(&device),
             (Habit::Forgotten, _) | (_, Kind::Broadcast) => true,
             (_, Kind::Direct(to) | Kind::Delayed(to, _)) => to == device,
             (_, kind) => matches!(kind, Kind::Row | Kind::Up) && device == ROW_READER,

@@ -59,6 +59,11 @@ impl Journal {
     }
 
     /// Returns what was recorded since [`Journal::begin`].
+    pub fn so_far() -> Journal {
+        OPEN.with_borrow(Option::clone).expect("the journal has begun")
+    }
+
+    /// Like [`Journal::so_far`], and records nothing more.
     pub fn end() -> Journal {
         OPEN.take().expect("the journal has begun")
     }

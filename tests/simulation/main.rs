@@ -12,14 +12,17 @@
 //! | [`features`] | has the settings and clients that only some scenarios have |
 //! | [`journal`] | has what the nodes have logged of their custody |
 //! | [`history`] | has what the clients and the operator have done and seen |
+//! | [`scenario`] | leads them through faults and a calm phase |
+//! | [`inspection`] | asks the nodes for their state at the end |
 //! | [`check`] | judges a history |
 //! | [`custody`] | has schedules that must have no finding |
 //! | [`search`] | tries random schedules |
+//! | [`found`] | has the short forms of those that have found a fault |
 //! | [`script`] | lets a test say each step, as those in [`addresses`], [`alarms`], [`backlogs`], [`bridges`], [`convergence`], [`edges`], [`endings`], [`histories`], [`idle`], [`interruptions`], [`kills`], [`last_values`], [`laws`], [`members`], [`mesh`], [`networks`], [`queues`], [`reunion`], [`rules`], [`sinks`], [`sites`], [`timers`] and [`traps`] do |
 //! | [`disturbances`] | changes a slow network under load, and checks that the traffic returns to its idle level |
 //! | [`worker`] | takes jobs in such tests |
 //! | [`readings`] | are a steady load for such tests |
-//! | [`poison_isolation_time`] | runs each history in a process of its own, so that a seed repeats it |
+//! | [`isolation`] | runs each history in a process of its own, so that a seed repeats it |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
 
@@ -41,11 +44,13 @@ mod edges;
 mod endings;
 mod features;
 mod fleet;
+mod found;
 mod habits;
 mod histories;
 mod history;
 mod holdings;
 mod idle;
+mod inspection;
 mod interruptions;
 mod isolation;
 mod journal;

@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
 use crate::nodes::MQTT_PORT;
-use crate::world::{HostId, address_of};
+use crate::world::{HostId, Millis, address_of};
 
 /// The Keep Alive of all clients.
 pub const KEEP_ALIVE_SECS: u16 = 10;
@@ -37,19 +37,9 @@ pub struct Login<'a> {
     pub will: Option<(&'a str, &'a str, Option<u32>)>,
 }
 
-impl Connection {
-    /// Connects to a node. Also returns Session Present.
-    pub async fn open(node: HostId, login: Login<'_>) -> io::Result<(Connection, bool)> {
-        Connection::open_for(node, login, EXPIRY_SECS).await
-    }
-
-    /// Like [`Connection::open`]. A persistent session has this expiry interval.
-    pub async fn open_for(
-        node: HostId,
-        login: Login<'_>,
-        expiry_secs: u32,
-    ) -> io::Result<(Connection, bool)> {
-        let Login { id, version, lasts, will } = login;
+impl<'a> Login<'a> {
+    fn connect(self, expiry_secs: u32) -> Connect<'a> {
+        let Login { id, version, lasts, will } = self;
         let will = will.map(|(name, payload, will_delay_interval_secs)| Will {
             topic: topic(name),
             payload: payload.as_bytes(),
@@ -58,7 +48,7 @@ impl Connection {
             properties: PropertySet { will_delay_interval_secs, ..PropertySet::EMPTY }.into(),
         });
         let expiry = lasts.then_some(expiry_secs);
-        let connect = Connect {
+        Connect {
             version,
             clean_start: !lasts,
             keep_alive_secs: KEEP_ALIVE_SECS,
@@ -67,23 +57,49 @@ impl Connection {
             username: None,
             password: None,
             properties: PropertySet { session_expiry_interval_secs: expiry, ..PropertySet::EMPTY }.into(),
-        };
-        Connection::open_with(node, connect).await
+        }
+    }
+}
+
+impl Connection {
+    /// Connects to a node. Also returns Session Present.
+    pub async fn open(node: HostId, login: Login<'_>) -> io::Result<(Connection, bool)> {
+        Connection::open_for(node, login, EXPIRY_SECS).await
+    }
+
+    /// Like [`Connection::open`], for a client that waits this long for its CONNACK.
+    pub async fn open_within(
+        node: HostId,
+        login: Login<'_>,
+        patience: Millis,
+    ) -> io::Result<(Connection, bool)> {
+        timeout(Duration::from_millis(patience), Connection::exchange(node, login.connect(EXPIRY_SECS)))
+            .await?
+    }
+
+    /// Like [`Connection::open`]. A persistent session has this expiry interval.
+    pub async fn open_for(
+        node: HostId,
+        login: Login<'_>,
+        expiry_secs: u32,
+    ) -> io::Result<(Connection, bool)> {
+        Connection::open_with(node, login.connect(expiry_secs)).await
     }
 
     /// Like [`Connection::open`], with any CONNECT.
     pub async fn open_with(node: HostId, connect: Connect<'_>) -> io::Result<(Connection, bool)> {
-        let opening = async {
-            let stream = socket::connect(address_of(node, MQTT_PORT)).await?;
-            let mut connection = Connection { stream, input: Input::new(connect.version) };
-            connection.send(Packet::Connect(Box::new(connect))).await?;
-            let frame = connection.receive().await?;
-            match frame.packet() {
-                Packet::ConnAck(ack) if !ack.reason.is_error() => Ok((connection, ack.session_present)),
-                _ => Err(io::ErrorKind::ConnectionRefused.into()),
-            }
-        };
-        timeout(CONNECT_MAX, opening).await?
+        timeout(CONNECT_MAX, Connection::exchange(node, connect)).await?
+    }
+
+    async fn exchange(node: HostId, connect: Connect<'_>) -> io::Result<(Connection, bool)> {
+        let stream = socket::connect(address_of(node, MQTT_PORT)).await?;
+        let mut connection = Connection { stream, input: Input::new(connect.version) };
+        connection.send(Packet::Connect(Box::new(connect))).await?;
+        let frame = connection.receive().await?;
+        match frame.packet() {
+            Packet::ConnAck(ack) if !ack.reason.is_error() => Ok((connection, ack.session_present)),
+            _ => Err(io::ErrorKind::ConnectionRefused.into()),
+        }
     }
 
     pub async fn send(&mut self, packet: Packet<'_>) -> io::Result<()> {

@@ -9,7 +9,7 @@ use rumormq::config::Config;
 use rumormq::emulation::{EthernetBytes, NetworkProfile};
 use rustix::time::{ClockId, clock_gettime};
 
-use crate::isolation::{isolate, isolated, run_if_isolated, text, this_test};
+use crate::isolation::{isolate, isolated, run_if_isolated, setting, text, this_test};
 use crate::mqtt::{self, Connection};
 use crate::readings::{Load, Readings};
 use crate::scenario::Scenario;
@@ -236,11 +236,17 @@ fn readings_arrive_in_time_on_narrow() {
 #[test]
 #[ignore = "slow"]
 fn eight_nodes_that_start_at_once_on_radio_converge_within_a_minute() {
-    isolated(|seed| {
-        let time = Script::on_network(seed, 8, named("radio"), 3 * MINUTE).nodes.world.now();
+    if !run_if_isolated(|seed| {
+        let mut script = Script::on_network(seed, 8, named("radio"), 3 * MINUTE);
+        let time = script.nodes.world.now();
         println!("converged after {time} ms");
         assert!(time <= MINUTE);
-    });
+        for node in 1..=8 {
+            assert_eq!(script.nodes.labelled(node, "member_transitions_total", "dead"), Some(0.0), "n{node}");
+        }
+    }) {
+        crate::search::run_seeds(1..=setting("SEEDS").unwrap_or(10));
+    }
 }
 
 #[test]

@@ -18,6 +18,8 @@ use crate::world::{self, HostId, Millis, World, address_of};
 pub const MQTT_PORT: u16 = 1883;
 const CLUSTER_PORT: u16 = 7883;
 const HTTP_PORT: u16 = 8080;
+/// The machine of the broker on the other side of the bridge.
+pub const FAR_BROKER: HostId = 250;
 
 pub struct Nodes {
     pub world: World,
@@ -111,6 +113,16 @@ impl Nodes {
     pub fn start_box(&mut self, host: HostId, token: EdgeToken) {
         let config = Config { data_dir: Some("/data".into()), edge_token: Some(token), ..config_of(host) };
         self.world.start(host, run(config, Arc::default()));
+    }
+
+    /// Starts another broker, and gives the cluster a bridge to it.
+    pub fn start_bridge(&mut self) {
+        let config = Config { cluster_name: "far".to_owned(), ..config_of(FAR_BROKER) };
+        self.world.start(FAR_BROKER, run(config, Arc::default()));
+        let (address, topics) =
+            (address_of(FAR_BROKER, MQTT_PORT), "[{filter = 'out', direction = 'out', qos = 1}]");
+        let table = format!("\n[[bridge]]\nname = 'b'\naddress = '{address}'\ntopics = {topics}\n");
+        assert!(crate::decisions::revise(self, 1, |text| text + &table), "the bridge is refused");
     }
 
     /// Sends a node SIGTERM.

@@ -9,7 +9,7 @@ use support::random::Random;
 
 use crate::boxes::{BALANCER, Boxes};
 use crate::decisions::{Change, Decisions};
-use crate::device::{Habit, Plant};
+use crate::device::{Habit, Plant, Stage};
 use crate::features::Feature;
 use crate::history::{Incident, Seconds};
 use crate::nodes::Nodes;
@@ -22,8 +22,10 @@ const MEMBERS_MAX: usize = 5;
 const PATIENCE: Millis = 300_000;
 /// A network link that is long, thin and lossy.
 const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
-/// The time without faults after which each node has a replica.
-const CALM: Millis = 30_000;
+/// Each node has a replica after so many times [`History::notice`](crate::history::History::notice) without faults.
+const NOTICES_UNTIL_REPLICATED: Millis = 6;
+/// The number of the step that ends a node before the calm phase.
+const DEATH_STEP: u64 = 999;
 /// How far ahead a clock is that is far ahead.
 pub const MONTH: i64 = 30 * 24 * 3_600_000;
 /// The errors of clocks, from seconds to years.
@@ -151,6 +153,11 @@ impl Step {
         }
     }
 
+    /// Returns this step with a fifth of its times.
+    pub fn hastened(self) -> Step {
+        Step { after: self.after / 5, lasts: self.lasts / 5, ..self }
+    }
+
     /// Like [`Step::random`], but a third of the steps have one of the faults that it never has.
     pub fn rare(seed: u64, number: u64, has_sites: bool) -> Step {
         use Fault::*;
@@ -270,11 +277,15 @@ impl Operator {
                 ended: None,
                 has_disk,
                 had_replica: true,
+                is_relay: false,
             };
-            let history = &mut self.plant.lock().history;
-            history.incidents.push(incident);
-            history.wirings.push((now, self.wiring.as_ref().is_some_and(Wiring::is_lossy)));
+            self.plant.lock().history.incidents.push(incident);
         }
+    }
+
+    /// Returns the share of packets that the worst cable loses, if the nodes are wired.
+    pub fn loss_of_wiring(&self) -> Option<f64> {
+        self.wiring.as_ref().map(Wiring::loss)
     }
 
     /// Returns the members that have had the time to link to their neighbours since their last fault.
@@ -292,7 +303,15 @@ impl Operator {
     /// Waits until all faults are over, and has all former members forgotten.
     pub fn finish(&mut self) {
         self.boxes.is_troubled = false;
+        let began = self.now();
         while !self.open.is_empty() || !self.rolling.0.is_empty() || !self.later.is_empty() {
+            // A drain has no deadline while the devices fill the network.
+            if self.now() > began + PATIENCE {
+                let stage = &mut self.plant.lock().stage;
+                *stage = Stage::Settling.max(*stage);
+            }
+            let open = Vec::from_iter(self.open.iter().map(|(node, it)| (node, it.fault)));
+            assert!(self.now() < began + 2 * PATIENCE, "nodes do not get over their faults: {open:?}");
             self.wait(1000);
         }
         // A request ends with the node that has got it, and a node that waits for its keeper stops in place of leaving.
@@ -302,8 +321,15 @@ impl Operator {
         }
     }
 
+    /// Takes the power from a node, unless the others need it. No device tries it again, and it is forgotten after this time.
+    pub fn lose_for_good(&mut self, choice: usize, lasts: Millis) {
+        self.take(Step { number: DEATH_STEP, after: 0, fault: Fault::Forget, choice, lasts });
+        self.plant.lock().nodes.retain(|node| self.nodes.world.is_running(*node));
+    }
+
     /// Takes a snapshot of each data directory, and a backup.
     pub fn take_snapshots(&mut self) {
+        self.plant.lock().history.snapshots_taken = self.now();
         if self.nodes.features.contains(&Feature::Decisions) {
             self.decisions.export(&mut self.nodes);
         }
@@ -358,6 +384,7 @@ impl Operator {
                     && self.nodes.ask(node, |_| ()).is_some()
                 {
                     println!("decision: {} n{node} {change:?}", Seconds(self.now()));
+                    self.plant.lock().history.has_import |= change == Change::Import;
                     self.decisions.make(change, &mut self.nodes, node);
                 }
             }
@@ -401,13 +428,17 @@ impl Operator {
         }
     }
 
-    /// Returns whether a node's sessions have a replica, or must have one: no fault is recent, and its site has another
-    /// node.
+    /// Returns whether a node's sessions must have a replica: no fault is recent, and its site has another node. Sooner than that,
+    /// the node is held to its word. So its metric can end an excuse, but never gives one.
     fn has_copy(&mut self, node: HostId) -> bool {
         let says_so = self.nodes.metric(node, "session_copies") == Some(2.0);
         let (history, members) = (&self.plant.lock().history, self.nodes.members());
-        let is_calm =
-            self.open.is_empty() && history.incidents.iter().all(|it| it.time.end + CALM < self.now());
+        let replicated = |it: &Incident| match it.fault {
+            Fault::ClockJump(_) => 0,
+            Fault::Rewire => it.time.end + history.notice,
+            _ => it.time.end + NOTICES_UNTIL_REPLICATED * history.notice,
+        };
+        let is_calm = self.open.is_empty() && history.incidents.iter().all(|it| replicated(it) < self.now());
         says_so
             || is_calm
                 && members.iter().any(|it| *it != node && history.site_of(*it) == history.site_of(node))
@@ -424,8 +455,10 @@ impl Operator {
         !self.open.contains_key(&node)
             && (fault == Fault::Add || self.nodes.members().contains(&node))
             && !(fault.ends_process() && is_needed)
-            && (!fault.parts() || self.may_part(Some(node)))
+            && (!self.is_relay(fault, node) || self.may_fail_relay(fault))
             && match fault {
+                // A named network decides all ways between the nodes.
+                Fault::PoorLines => Feature::network(&self.nodes.features).is_none(),
                 // The last node of a site stays, because other sites may be reached only through it.
                 Fault::Drain | Fault::Leave | Fault::Forget if let Some(layout) = self.nodes.layout => {
                     staying.clone().any(|other| layout.site_of(*other) == layout.site_of(node))
@@ -439,6 +472,17 @@ impl Operator {
                 | Fault::FailingSyncs => self.nodes.have_disks,
                 _ => true,
             }
+    }
+
+    /// Returns whether a fault of a node would keep other nodes from reaching each other. The first node is outside each NAT.
+    fn is_relay(&self, fault: Fault, node: HostId) -> bool {
+        let has_nat = Feature::network(&self.nodes.features).is_some_and(|it| it.behind_nat > 1);
+        fault.parts() && (has_nat && node == 1 || !self.may_part(Some(node)))
+    }
+
+    fn may_fail_relay(&self, fault: Fault) -> bool {
+        let is_for_good = matches!(fault, Fault::Drain | Fault::Leave | Fault::Forget);
+        !is_for_good && (self.wiring.is_none() || self.nodes.features.contains(&Feature::FailedRelays))
     }
 
     fn cause(&mut self, step: u64, fault: Fault, node: HostId, lasts: Millis) {
@@ -460,6 +504,7 @@ impl Operator {
             ended: None,
             has_disk: self.nodes.have_disks,
             had_replica,
+            is_relay: self.is_relay(fault, node),
         };
         match fault {
             Fault::Stop | Fault::OldDisk | Fault::Damage | Fault::RollingRestart | Fault::WrongStart(_) => {
@@ -532,7 +577,6 @@ impl Operator {
     fn review(&mut self, node: HostId) {
         let (now, is_running) = (self.now(), self.nodes.world.is_running(node));
         let OpenFault { incident, fault, mend_at, is_mended, then } = self.open[&node];
-        assert!(now < mend_at + PATIENCE, "n{node} does not get over {fault:?}");
         if !is_mended {
             if !is_running {
                 self.plant.lock().history.incidents[incident].ended.get_or_insert(now);
@@ -581,7 +625,7 @@ impl Operator {
 
 impl Fault {
     /// Returns whether the node may pass nothing on for others.
-    fn parts(self) -> bool {
+    pub fn parts(self) -> bool {
         use Fault::*;
         self.ends_process() || matches!(self, Add | Pause | Cut | Unplug | CutFrom(_) | Split(_) | PoorLines)
     }

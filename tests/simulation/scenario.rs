@@ -1,33 +1,38 @@
-//! Runs devices and an operator, lets the cluster settle, and returns the history.
+//! Runs devices and an operator, and returns the history.
+//!
+//! | phase | ends |
+//! |---|---|
+//! | the devices work, and the operator causes faults | when all faults are over |
+//! | the cluster settles | when nothing waits, or nothing has moved for [`STUCK`] |
+//! | the devices work without new faults, in some seeds beside a dead node | after a fixed time |
+//! | the cluster settles again | like the first time |
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
 
 use parking_lot::Mutex;
-use rumormq::admin::view::{MemberState, QueueAction};
-use rumormq::codec::Packet;
-use rumormq::codec::packet::{PacketId, ProtocolVersion, QoS};
 use support::random::Random;
-use tokio::time::timeout;
 
+use crate::check::{self, NEW_LINE};
 use crate::decisions::Change;
 use crate::device::{Device, FLAWED, Habit, Plant, READERS, Stage};
 use crate::features::Feature;
-use crate::history::{BULK_BYTES, History, Kind, Message};
+use crate::history::{Calm, History};
+use crate::inspection::inspect;
 use crate::journal::Journal;
 use crate::layout::Layout;
-use crate::mqtt::{self, Connection, Login};
-use crate::nodes::{Nodes, name_of};
+use crate::nodes::Nodes;
 use crate::operator::Fault;
 use crate::operator::{Operator, Step};
 use crate::world::{HostId, Line, Millis};
 
-/// The machine of all devices, and that of the client which reads the retained messages.
+/// The machine of all devices.
 const DEVICES: HostId = 0;
-const INSPECTOR: HostId = 255;
-/// The time after the last fault in which everything has to arrive.
-const SETTLE: Millis = 90_000;
+/// The time in which all nodes of a LAN notice a fault or its end, and have links again.
+const NOTICE_ON_LAN: Millis = 5_000;
+/// The time without progress after which all that is still missing is a finding. It is above all timers of a node.
+const STUCK: Millis = 180_000;
+/// The longest time to settle, for a cluster that never comes to rest.
+const SETTLE_MAX: Millis = 3_600_000;
 /// A WAN link of 64 kbit/s with a round trip of 600 ms.
 const THIN: Line = Line { delay: 300, loss: 0.0, rate: 8 };
 const HABITS: [Habit; 11] = {
@@ -55,6 +60,10 @@ pub struct Scenario {
     pub room: Room,
     pub layout: Option<Layout>,
     pub features: Vec<Feature>,
+    /// Whether it has only three nodes, and all its phases are short.
+    pub is_small: bool,
+    /// Whether a node is dead in the calm phase, and never returns.
+    pub loses_node: bool,
     /// The operator's steps. Those without a fault only take their time.
     pub steps: Vec<(Millis, Option<Step>)>,
 }
@@ -62,9 +71,18 @@ pub struct Scenario {
 impl Scenario {
     /// Returns a scenario in which the operator works at random for about this time.
     pub fn random(seed: u64, time: Millis) -> Scenario {
-        let mut random = Random::of(seed, 3);
-        let mut passed = 0;
-        let steps = (0..).map(|number| Step::random(seed, number)).take_while(|step| {
+        Scenario::of_steps(seed, time, (0..).map(|number| Step::random(seed, number)))
+    }
+
+    /// Returns a scenario with three nodes and a minute of dense faults.
+    pub fn small(seed: u64) -> Scenario {
+        let steps = (0..).map(|number| Step::random(seed, number).hastened());
+        Scenario { nodes: 3, is_small: true, ..Scenario::of_steps(seed, 60_000, steps) }
+    }
+
+    fn of_steps(seed: u64, time: Millis, steps: impl Iterator<Item = Step>) -> Scenario {
+        let (mut random, mut passed) = (Random::of(seed, 3), 0);
+        let steps = steps.take_while(|step| {
             passed += step.after;
             passed <= time
         });
@@ -78,7 +96,15 @@ impl Scenario {
             Room::Small,
             Room::Tight,
         ]);
-        Scenario { seed, nodes, have_disks, room, steps, ..Scenario::default() }
+        Scenario {
+            seed,
+            nodes,
+            have_disks,
+            room,
+            steps,
+            loses_node: random.below(3) == 0,
+            ..Scenario::default()
+        }
     }
 
     /// Moves the scenario to three sites of two nodes, one or two of them behind NAT. Some cuts then hit a whole site.
@@ -97,21 +123,28 @@ impl Scenario {
     pub fn with_features(mut self, mut features: Vec<Feature>) -> Scenario {
         let has_sites = self.layout.is_some();
         features.retain(|feature| has_sites || !feature.needs_sites());
+        // Sites have a NAT of their own, and six nodes are too many for the thinnest network.
+        features.retain(|feature| {
+            !has_sites || !matches!(feature, Feature::Network("narrow" | "mobile" | "lan"))
+        });
         // A named network decides all ways between the nodes.
-        features.retain(|feature| !has_sites || !matches!(feature, Feature::Network(_)));
-        let has_lone_nodes = features.contains(&Feature::LoneNodes);
-        let is_named = Feature::network(&features).is_some();
+        let (is_named, has_lone_nodes) =
+            (Feature::network(&features).is_some(), features.contains(&Feature::LoneNodes));
+        features.retain(|feature| !is_named || *feature != Feature::ThinLines);
         features.retain(|feature| !(is_named || has_lone_nodes) || *feature != Feature::Mesh);
-        // A hub without disks forgets its edges when all its nodes end.
-        features.retain(|feature| self.have_disks || *feature != Feature::Edges);
+        let has_mesh = features.contains(&Feature::Mesh);
+        features.retain(|feature| has_mesh || *feature != Feature::FailedRelays);
+        // A hub without disks forgets its edges and bridges when all its nodes end.
+        features.retain(|feature| self.have_disks || !matches!(feature, Feature::Edges | Feature::Bridge));
         // Addresses are leased on one LAN.
-        let is_direct = !has_sites && !features.contains(&Feature::Mesh);
+        let is_direct =
+            !has_sites && !has_mesh && Feature::network(&features).is_none_or(|it| it.behind_nat == 0);
         features.retain(|feature| is_direct || *feature != Feature::Leases);
         let has = |feature| features.contains(&feature);
         for step in self.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
             let rare = Step::rare(self.seed, step.number, has_sites);
             if has(Feature::RareFaults) && rare.fault != Step::random(self.seed, step.number).fault {
-                *step = rare;
+                *step = if self.is_small { rare.hastened() } else { rare };
             }
             if has(Feature::Leases) && step.number % 4 == 1 {
                 (step.fault, step.lasts) = (Fault::Readdress, crate::addresses::RELINKED);
@@ -126,10 +159,6 @@ impl Scenario {
         if has(Feature::Forgotten) && self.room == Room::Small {
             self.room = Room::Tight;
         }
-        // Records would end early.
-        if has(Feature::Histories) && self.room == Room::Tight {
-            self.room = Room::Small;
-        }
         if let Some(layout) = self.layout.as_mut().filter(|_| has(Feature::ThinLines)) {
             layout.line = THIN;
             // Bulk would not fit.
@@ -137,7 +166,7 @@ impl Scenario {
         }
         self.nodes = if has(Feature::LoneNodes) { 4 } else { self.nodes };
         match &mut self.layout {
-            _ if !has(Feature::Mesh) => {}
+            _ if !has(Feature::Mesh) || self.is_small => {}
             Some(layout) => layout.sites = 2,
             None => self.nodes += 2,
         }
@@ -173,6 +202,7 @@ impl Scenario {
             Feature::Edges => &[Habit::Boxed, Habit::Boxed, Habit::QueueWorker],
             Feature::FlawedWorkers => &FLAWED,
             Feature::Histories => &READERS,
+            Feature::Bridge => &[Habit::Bridged],
             _ => &[],
         });
         HABITS.iter().chain(guests).copied().collect()
@@ -183,8 +213,8 @@ impl Scenario {
         Journal::begin();
         let (devices, features) = (self.devices(), self.features.clone());
         let (count, is_thin) = (devices.len(), features.contains(&Feature::ThinLines));
-        let history =
-            History { devices, features, room: self.room, layout: self.layout, ..History::default() };
+        let (room, layout, notice) = (self.room, self.layout, self.notice());
+        let history = History { devices, features, room, layout, notice, ..History::default() };
         let plant = Arc::new(Mutex::new(Plant { history, ..Plant::default() }));
         let mut nodes = Nodes::new(self.seed, self.have_disks);
         (nodes.layout, nodes.features) = (self.layout, self.features.clone());
@@ -198,114 +228,110 @@ impl Scenario {
             Room::Tight => |config| (config.backlog_memory, config.backlog_disk) = (24 << 10, 3 << 10),
         };
         let mut operator = Operator::new(nodes, self.nodes, plant.clone(), self.seed);
+        if self.features.contains(&Feature::Bridge) {
+            operator.nodes.start_bridge();
+        }
         let devices: Vec<_> = (0..count).map(|id| Device::new(id, plant.clone(), self.seed)).collect();
         operator.nodes.world.start(DEVICES, async move {
             devices.into_iter().for_each(|device| drop(tokio::spawn(device.live())));
             std::future::pending().await
         });
-        let is_slow = is_thin || network.is_some() || self.features.contains(&Feature::Edges);
-        operator.wait(if is_slow { 20_000 } else { 3_000 });
+        let is_slow =
+            is_thin || self.features.iter().any(|it| matches!(it, Feature::Edges | Feature::Bridge));
+        operator.wait(if is_slow { 20_000 } else { 3_000 } + 3 * (notice - NOTICE_ON_LAN));
         operator.boxes.is_troubled = true;
         plant.lock().stage = Stage::Working;
-        operator.wait(15_000);
+        operator.wait(if self.is_small { 3_000 } else { 15_000 });
         operator.take_snapshots();
         for (after, step) in &self.steps {
             operator.wait(*after);
             step.iter().for_each(|step| operator.take(*step));
         }
         operator.finish();
-        operator.wait(20_000);
+        operator.wait(if self.is_small { 3_000 } else { 20_000 });
         plant.lock().stage = Stage::Settling;
-        // Bulk has twice the time that the WAN link needs for it.
-        let end = operator.now() + 2 * (plant.lock().bulky * BULK_BYTES) as Millis / THIN.rate;
-        while operator.now() < end && awaits_bulk(&plant.lock().history) {
-            operator.wait(5_000);
+        let mut history = settle(&mut operator, &plant);
+        // Later events would hide a wrong end state, and waiting messages would slow the answers.
+        if check::findings(&history).is_empty() {
+            self.run_calm_phase(&mut operator, &plant);
+            history = settle(&mut operator, &plant);
         }
-        operator.wait(SETTLE - 20_000);
-        plant.lock().stage = Stage::Probing;
-        operator.wait(5_000);
-        let nodes = &mut operator.nodes;
-        for node in nodes.members() {
-            nodes.world.start(INSPECTOR, read_retained(node, plant.clone()));
-            nodes.run_until(20_000, |nodes| !nodes.world.is_running(INSPECTOR));
-            let copies = nodes.metric(node, "session_copies").expect("the node answers");
-            let is_alone = self.layout.is_some() && nodes.metric(node, "site_members") == Some(1.0);
-            let shown = nodes.metric(node, "unseen_losses").expect("the node answers");
-            let unknown = nodes.unknown_losses(node).into_iter().map(|it| it.node).collect();
-            let members = nodes.ask(node, |view| view.cluster().members).expect("the node answers");
-            let names = members.iter().filter(|it| it.state != MemberState::Left).map(|it| &it.name);
-            let is_unsettled = names.clone().count() > names.collect::<BTreeSet<_>>().len();
-            let history = &mut plant.lock().history;
-            let expected = BTreeSet::from_iter(nodes.members().into_iter().map(|it| name_of(it).to_string()));
-            let is_live =
-                |name: &String| members.iter().any(|it| it.name == *name && it.state < MemberState::Dead);
-            let shown_names = members.iter().filter(|it| it.state != MemberState::Left).map(|it| &it.name);
-            history
-                .apart
-                .extend(shown_names.chain(&expected).filter(|it| !is_live(it)).map(|it| (node, it.clone())));
-            history.undone.extend(operator.decisions.undone(nodes, node).into_iter().map(|it| (node, it)));
-            history.unsettled.extend(is_unsettled.then_some(node));
-            history.copies.extend((!is_alone).then_some((node, copies as u64)));
-            history.shown_unknown.insert(node, unknown);
-            history.shown_losses.insert(node, (nodes.world.now(), shown as u64));
+        Journal::end();
+        (history, operator.nodes.world.network().traffic())
+    }
+
+    /// Returns [`History::notice`], as docs/reference/delivery.md gives it. A slow network has a queue, too.
+    fn notice(&self) -> Millis {
+        let slow = Feature::network(&self.features).filter(|it| it.round_trip_ms > 0);
+        NOTICE_ON_LAN + slow.map_or(0, |it| 2_000 + 15 * (it.round_trip_ms + 100))
+    }
+
+    fn run_calm_phase(&self, operator: &mut Operator, plant: &Arc<Mutex<Plant>>) {
+        let lasts = if self.is_small { 12_000 } else { 60_000 };
+        if self.loses_node {
+            // The dead node's devices notice it by their Keep Alive, and connect to other nodes.
+            let noticed = NEW_LINE + 2 * self.notice();
+            operator.lose_for_good(self.seed as usize / 3, noticed + lasts + self.notice());
+            operator.wait(noticed);
         }
-        let leaks = |nodes: &mut Nodes| {
-            let views = nodes
-                .members()
-                .into_iter()
-                .filter_map(|node| Some((node, nodes.ask(node, |view| view.backlogs(1))?)));
-            let views: Vec<_> = views.collect();
-            let is_idle = views.iter().all(|(_, view)| view.backlogs.is_empty());
-            // A history without any record still has a page for each gap.
-            let gaps = |node| {
-                nodes
-                    .cluster(node)
-                    .shared
-                    .with_backlogs(|it| it.parts().map(|(_, pages)| pages.loose_bytes() as u64).sum())
+        let (time, nodes) = (operator.now()..operator.now() + lasts, operator.nodes.members().len() as u64);
+        let mut calm =
+            Calm { time, round_trip: 2 * Line::LAN.delay, loss: 0.0, bits_per_second: None, hops: 1 };
+        if let Some(Layout { line, .. }) = self.layout {
+            // Two WAN links lead through the hub, with a link in each site.
+            calm = Calm {
+                round_trip: 2 * line.delay,
+                loss: line.loss,
+                bits_per_second: Some(8_000 * line.rate),
+                hops: 2,
+                ..calm
             };
-            Vec::from_iter(
-                views
-                    .iter()
-                    .filter(|(node, view)| is_idle && view.memory.used > gaps(*node))
-                    .map(|(node, _)| *node),
-            )
-        };
-        // Records stay, and count towards the budget of backlogs.
-        if !self.features.contains(&Feature::Histories) {
-            nodes.run_until(20_000, |nodes| leaks(nodes).is_empty());
-            plant.lock().history.leaks = leaks(nodes);
         }
-        if self.features.contains(&Feature::FlawedWorkers) {
-            let shown = nodes
-                .inspect(nodes.members()[0], |it| it.act_on_queue("orders".to_owned(), QueueAction::Show));
-            let letters = shown.expect("a queue").jobs.into_iter();
-            plant.lock().history.dead_letters =
-                letters.map(|it| it.message.payload.parse().expect("a message")).collect();
+        if let Some(it) = Feature::network(&self.features) {
+            let hops = if self.layout.is_some() { 5 } else { 1 + u64::from(it.behind_nat > 1) };
+            let (round_trip, loss) =
+                (2 * Line::LAN.delay + it.round_trip_ms + it.jitter_ms, it.loss_percent / 100.0);
+            calm = Calm { round_trip, loss, bits_per_second: it.bits_per_second, hops, ..calm };
         }
-        let history = History { journal: Journal::end(), ..plant.lock().history.clone() };
-        (history, nodes.world.network().traffic())
+        if let Some(loss) = operator.loss_of_wiring() {
+            calm = Calm { loss, hops: calm.hops.max(nodes - 1), ..calm };
+        }
+        plant.lock().history.calm = Some(calm);
+        plant.lock().stage = Stage::Calm;
+        operator.wait(lasts);
+        plant.lock().stage = Stage::Probing;
+        operator.finish();
     }
 }
 
-/// Returns whether a bulky message for a persistent session is acknowledged and has not arrived.
-fn awaits_bulk(history: &History) -> bool {
-    let is_awaited = |it: &Message| matches!(it.kind, Kind::Direct(to) if history.devices[to].lasts() && history.arrivals(it, to).is_empty());
-    history.messages.iter().any(|it| it.is_bulky && it.acknowledged.is_some() && is_awaited(it))
-}
-
-async fn read_retained(node: HostId, plant: Arc<Mutex<Plant>>) {
-    let login = Login { id: "inspector", version: ProtocolVersion::V500, lasts: false, will: None };
-    let (mut connection, _) = Connection::open(node, login).await.expect("the node lets clients in");
-    let subscribe = mqtt::subscribe(&["status/+", "reading/+"], QoS::AtMostOnce, PacketId::MIN);
-    connection.send(subscribe).await.expect("the connection is open");
-    // The first packet is the SUBACK, which waits for the other nodes.
-    let (mut retained, mut patience) = (BTreeMap::new(), Duration::from_secs(10));
-    while let Ok(Ok(frame)) = timeout(patience, connection.receive()).await {
-        patience = Duration::from_millis(500);
-        if let Packet::Publish(publish) = frame.packet() {
-            let topic = publish.topic.expect("no aliases").as_str().to_owned();
-            retained.insert(topic, String::from_utf8_lossy(publish.payload).into_owned());
+/// Lets time pass until the devices get nothing new and the checker misses nothing, or until the cluster is stuck.
+fn settle(operator: &mut Operator, plant: &Arc<Mutex<Plant>>) -> History {
+    let events = || {
+        let history = &plant.lock().history;
+        history
+            .messages
+            .iter()
+            .map(|it| it.delivered.len() + usize::from(it.answered.is_some()))
+            .sum::<usize>()
+    };
+    let (began, notice) = (operator.now(), plant.lock().history.notice);
+    let (mut moved, mut fewest_findings) = (began, usize::MAX);
+    loop {
+        let before = events();
+        // Inspections take time, so they become rarer while nothing moves.
+        operator.wait(notice + (operator.now() - moved) / 2);
+        let is_over = operator.now() > began + SETTLE_MAX;
+        if events() != before && !is_over {
+            moved = operator.now();
+            continue;
+        }
+        let history = inspect(operator, plant);
+        let findings = check::findings(&history).len();
+        if findings < fewest_findings {
+            (moved, fewest_findings) = (operator.now(), findings);
+        }
+        if findings == 0 || is_over || operator.now() > moved + STUCK {
+            return history;
         }
     }
-    plant.lock().history.retained.insert(node, retained);
 }

@@ -113,9 +113,15 @@ impl Script {
         limit: Millis,
         configure: fn(&mut Config),
     ) -> Script {
-        let mut script = Script { nodes: Nodes::new(seed, true), connect_within: 2 * SOON, last_client: 100 };
-        script.nodes.configure = configure;
-        script.nodes.world.network().emulate(network);
+        let mut nodes = Nodes::new(seed, true);
+        nodes.configure = configure;
+        nodes.world.network().emulate(network);
+        Script::with_nodes(nodes, count, limit)
+    }
+
+    /// Like [`Script::on_network`], for nodes whose world is prepared.
+    pub fn with_nodes(nodes: Nodes, count: usize, limit: Millis) -> Script {
+        let mut script = Script { nodes, connect_within: 2 * SOON, last_client: 100 };
         (1..=count).for_each(|node| script.nodes.start(node));
         script.awaits("all are ready", limit, |script| (1..=count).all(|node| script.nodes.is_ready(node)));
         script.await_converged(limit.saturating_sub(script.nodes.world.now()));

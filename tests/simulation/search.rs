@@ -15,12 +15,74 @@ use crate::isolation::{isolate, run_if_isolated, setting, text, this_test};
 use crate::operator::Step;
 use crate::scenario::Scenario;
 
-/// As many seeds as take about two minutes without optimisation.
-const FIXED_SEEDS: u64 = 8;
-/// The name under which a history prints how many deliveries were owed.
-const DELIVERIES: &str = "deliveries";
 /// The networks that a search draws from.
-const NETWORKS: [&str; 4] = ["lan", "wifi", "radio", "narrow"];
+const NETWORKS: [&str; 6] = ["lan", "wifi", "radio", "narrow", "mobile", "satellite"];
+/// The least good outcomes from which the width of an excuse means anything.
+const WIDTH_OUTCOMES_MIN: u64 = 100;
+
+/// The sums of a search.
+#[derive(Default)]
+pub struct Sums {
+    /// How often each state was reached, and by how many seeds.
+    states: BTreeMap<String, (u64, u64)>,
+    /// The good, covered, bad and excused outcomes of each `Promise/Excuse`.
+    excuses: BTreeMap<String, [u64; 4]>,
+    counts: BTreeMap<String, usize>,
+}
+
+impl Sums {
+    /// Adds the lines that a history has printed. Returns those that are for people.
+    fn add<'a>(&mut self, text: &'a str) -> Vec<&'a str> {
+        let number = |word: &str| word.parse::<u64>().expect("a count");
+        let mut lines = Vec::new();
+        for line in text.lines() {
+            match Vec::from_iter(line.splitn(3, ' '))[..] {
+                ["state", count, state] => {
+                    let sums = self.states.entry(state.to_owned()).or_default();
+                    *sums = (sums.0 + number(count), sums.1 + 1);
+                    continue;
+                }
+                ["excuse", name, counts] => {
+                    let sums = self.excuses.entry(name.to_owned()).or_default();
+                    sums.iter_mut().zip(counts.split(' ')).for_each(|(sum, count)| *sum += number(count));
+                    continue;
+                }
+                ["step", ..] => self.count("faults"),
+                ["announced", ..] => self.count("with announced losses"),
+                ["FINDING", kind, _] => self.count(kind.trim_end_matches(':')),
+                _ => {}
+            }
+            lines.push(line);
+        }
+        lines
+    }
+
+    fn count(&mut self, what: &str) {
+        *self.counts.entry(what.to_owned()).or_default() += 1;
+    }
+
+    fn print(&self) {
+        self.states
+            .iter()
+            .for_each(|(state, (count, seeds))| println!("{state}: {count} times in {seeds} seeds"));
+        for (name, [good, covered, bad, taken]) in &self.excuses {
+            let percent = |part: &u64, all: u64| 100.0 * *part as f64 / all.max(1) as f64;
+            let (share, width) = (percent(taken, good + bad), percent(covered, *good));
+            println!("excuse {name}: taken {taken} times, share {share:.3} %, width {width:.1} % of {good}");
+        }
+        println!("{:?}", self.counts);
+    }
+
+    /// Asserts that no excuse is wider than this column of [`check::WIDTHS_MAX`] allows.
+    fn assert_widths(&self, column: usize) {
+        let too_wide = self.excuses.iter().filter(|(name, [good, covered, ..])| {
+            let (_, most) =
+                check::WIDTHS_MAX.iter().find(|it| name.ends_with(&format!("/{}", it.0))).expect("an excuse");
+            *good >= WIDTH_OUTCOMES_MIN && 100 * covered > most[column] * good
+        });
+        assert_eq!(Vec::from_iter(too_wide.map(|(name, _)| name)), [""; 0], "these excuses have grown");
+    }
+}
 
 /// Runs a scenario, and prints what has happened. The process fails if there is a finding.
 pub fn judge(scenario: &Scenario) {
@@ -42,8 +104,9 @@ pub fn judged(scenario: &Scenario) -> History {
         println!("announced as lost: {lost}");
     }
     history.journal.states.iter().for_each(|(state, count)| println!("state {count} {state}"));
-    println!("state {} {DELIVERIES}", tally.deliveries);
-    tally.taken.take().iter().for_each(|(excuse, count)| println!("state {count} excuse/{excuse:?}"));
+    for ((promise, excuse), it) in tally.uses.take() {
+        println!("excuse {promise:?}/{excuse:?} {} {} {} {}", it.good, it.covered, it.bad, it.taken);
+    }
     if !findings.is_empty() {
         print!("{}", check::report(&history, &findings));
         std::process::exit(1);
@@ -51,15 +114,24 @@ pub fn judged(scenario: &Scenario) -> History {
     history
 }
 
-/// Judges an operator who works at random for `MINUTES`, or else for this many. With `STEPS`, a list such as `2,5`, all
-/// other steps are left out. With `FAULTS`, a list such as `Stop,Cut`, the operator causes only these. `WITH`
-/// replaces the features.
-fn judge_random(seed: u64, minutes: u64, has_sites: bool, features: Vec<Feature>) {
-    let mut scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(minutes));
-    if has_sites {
-        scenario = scenario.with_sites();
-    }
-    scenario = scenario.with_features(std::env::var("WITH").map_or(features, |list| Feature::parse(&list)));
+/// Judges a small seed.
+fn judge_small(seed: u64) {
+    judge_random(Scenario::small(seed));
+}
+
+/// Judges an operator who works for `MINUTES` (10). Every third seed has sites. With `SITES=1` all have them, and with `SITES=0` none.
+fn judge_full(seed: u64) {
+    let scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(10));
+    let has_sites = setting("SITES").map_or(seed.is_multiple_of(3), |it| it > 0);
+    judge_random(if has_sites { scenario.with_sites() } else { scenario });
+}
+
+/// Judges a scenario with the features of its seed, or those in `WITH`. With `FAULTS`, a list such as `Stop,Cut`, the operator
+/// causes only these.
+fn judge_random(mut scenario: Scenario) {
+    let (seed, has_sites) = (scenario.seed, scenario.layout.is_some());
+    scenario = scenario
+        .with_features(std::env::var("WITH").map_or(drawn_features(seed), |list| Feature::parse(&list)));
     if let Ok(names) = std::env::var("FAULTS") {
         let is_named =
             |step: &Step| names.split(',').any(|name| format!("{:?}", step.fault).starts_with(name));
@@ -71,7 +143,7 @@ fn judge_random(seed: u64, minutes: u64, has_sites: bool, features: Vec<Feature>
     judge_steps(scenario);
 }
 
-/// Judges a scenario with only the steps in `STEPS`, or else with all.
+/// Judges a scenario with only the steps in `STEPS`, a list such as `2,5`, or else with all.
 pub fn judge_steps(mut scenario: Scenario) {
     if let Ok(kept) = std::env::var("STEPS") {
         let is_kept = |number: u64| kept.split(',').any(|kept| kept == number.to_string());
@@ -84,51 +156,28 @@ pub fn judge_steps(mut scenario: Scenario) {
 }
 
 /// Runs the current test for each seed, on all processors. Prints the histories with findings, and fails if there is any.
-pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) {
-    let (test, seeds) = (this_test(), Mutex::new(seeds));
-    let counts = Mutex::new(BTreeMap::<String, usize>::new());
-    // How often each state was reached, and by how many seeds.
-    let states = Mutex::new(BTreeMap::<String, (u64, u64)>::new());
+pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) -> Sums {
+    let (test, seeds, sums) = (this_test(), Mutex::new(seeds), Mutex::new(Sums::default()));
     let work = || {
         while let Some(seed) = { seeds.lock().next() } {
             let output = isolate(&test, seed);
-            let all = text(&output);
-            let (reached, rest): (Vec<_>, Vec<_>) = all.lines().partition(|line| line.starts_with("state "));
-            for (count, state) in reached.iter().filter_map(|line| line["state ".len()..].split_once(' ')) {
-                let mut states = states.lock();
-                let sums = states.entry(state.to_owned()).or_default();
-                *sums = (sums.0 + count.parse::<u64>().expect("a count"), sums.1 + 1);
-            }
-            let text = rest.join("\n");
-            let mut counts = counts.lock();
-            let mut count = |what: &str| *counts.entry(what.to_owned()).or_default() += 1;
-            count("seeds");
-            text.lines().filter(|line| line.starts_with("step ")).for_each(|_| count("faults"));
-            text.lines()
-                .filter(|line| line.starts_with("announced"))
-                .for_each(|_| count("with announced losses"));
-            text.lines()
-                .filter_map(|line| line.strip_prefix("FINDING ")?.split(':').next())
-                .for_each(&mut count);
+            let (all, mut sums) = (text(&output), sums.lock());
+            let lines = sums.add(&all);
+            sums.count("seeds");
             if !output.status.success() {
-                count("failed");
+                sums.count("failed");
             }
             if !output.status.success() || setting("SEED").is_some() {
-                println!("--- SEED={seed}\n{}", text.trim());
+                println!("--- SEED={seed}\n{}", lines.join("\n").trim());
             }
         }
     };
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| (0..processors).for_each(|_| drop(scope.spawn(work))));
-    let states = states.into_inner();
-    for (state, (count, seeds)) in &states {
-        let share = state.starts_with("excuse/").then(|| 100.0 * *count as f64 / states[DELIVERIES].0 as f64);
-        let share = share.map(|it| format!(", {it:.3} % of the deliveries")).unwrap_or_default();
-        println!("{state}: {count} times in {seeds} seeds{share}");
-    }
-    let counts = counts.into_inner();
-    println!("{counts:?}");
-    assert!(counts.contains_key("seeds") && !counts.contains_key("failed"));
+    let sums = sums.into_inner();
+    sums.print();
+    assert!(sums.counts.contains_key("seeds") && !sums.counts.contains_key("failed"));
+    sums
 }
 
 /// Runs the current test with fresh seeds for `SEARCH` seconds (60), or only with `SEED`. `FIRST` is the first seed.
@@ -143,7 +192,7 @@ pub fn run_fresh_seeds() {
                 setting("SEEDS").map_or(Instant::now() < end, |count| seed - first < count)
             }))
         }
-    }
+    };
 }
 
 /// Returns the features of a seed in a search. Half of the seeds have a named network; the others can have a mesh and
@@ -153,69 +202,35 @@ fn drawn_features(seed: u64) -> Vec<Feature> {
     Feature::random(seed).into_iter().chain(network.copied().map(Feature::Network)).collect()
 }
 
-/// Every third seed has sites. With `SITES=1` all have them, and with `SITES=0` none.
 #[test]
 #[ignore = "long"]
 fn long_random_operators() {
-    if !run_if_isolated(|seed| {
-        judge_random(seed, 10, setting("SITES").map_or(seed % 3 == 0, |it| it > 0), drawn_features(seed))
-    }) {
+    if !run_if_isolated(judge_full) {
         run_fresh_seeds();
     }
 }
 
-/// Runs the first seeds for two simulated minutes each, every other one with its features.
-#[test]
-#[ignore = "slow"]
-fn fixed_seeds_have_no_finding() {
-    let features = |seed| if seed % 2 == 0 { Feature::random(seed) } else { Vec::new() };
-    if !run_if_isolated(|seed| judge_random(seed, 2, false, features(seed))) {
-        run_seeds(1..=FIXED_SEEDS);
-    }
-}
-
-#[test]
-#[ignore = "slow"]
-fn fixed_seeds_with_sites_have_no_finding() {
-    if !run_if_isolated(|seed| judge_random(seed, 1, true, Vec::new())) {
-        run_seeds(1..=2);
-    }
-}
-
-#[test]
-#[ignore = "slow"]
-fn fixed_seeds_with_edges_have_no_finding() {
-    if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![Feature::Edges, Feature::RareFaults])) {
-        run_seeds((1..).filter(|seed| Scenario::random(*seed, 0).have_disks).take(2));
-    }
-}
-
-#[test]
-#[ignore = "slow"]
-fn fixed_seeds_on_random_graphs_have_no_finding() {
-    if !run_if_isolated(|seed| judge_random(seed, 2, false, vec![Feature::Mesh])) {
-        run_seeds(1..=2);
-    }
-}
-
-#[test]
-#[ignore = "slow"]
-fn fixed_seeds_on_lan_wifi_and_radio_have_no_finding() {
-    run_on_named_networks(1..=3);
-}
-
-/// This test fails: while a replica catches up, acknowledgements take longer than the checker allows.
 #[test]
 #[ignore = "long"]
-fn long_a_fixed_seed_on_narrow_has_no_finding() {
-    run_on_named_networks(4..=4);
+fn long_small_seeds() {
+    if !run_if_isolated(judge_small) {
+        run_fresh_seeds();
+    }
 }
 
-fn run_on_named_networks(seeds: std::ops::RangeInclusive<u64>) {
-    if !run_if_isolated(|seed| {
-        judge_random(seed, 2, false, vec![Feature::Network(NETWORKS[seed as usize - 1])])
-    }) {
-        run_seeds(seeds);
+#[test]
+#[ignore = "slow"]
+fn fixed_small_seeds_have_no_finding() {
+    if !run_if_isolated(judge_small) {
+        run_seeds(1..=100).assert_widths(0);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn fixed_full_seeds_have_no_finding() {
+    if !run_if_isolated(judge_full) {
+        run_seeds(1..=10).assert_widths(1);
     }
 }
 

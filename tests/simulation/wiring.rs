@@ -1,6 +1,6 @@
 //! A random graph of the nodes that reach each other. It changes, and has one-way links, lossy links and links without UDP.
 //!
-//! The nodes without a fault are always connected. So the checker has no excuse for a session or a message that is missing.
+//! The nodes without a fault are always connected, unless the operator lets a relay fail. Only then does the checker see a partition.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -86,10 +86,10 @@ impl Wiring {
         nodes.iter().copied().filter(|node| self.layout.is_none_or(|it| it.site_of(*node) == 0)).collect()
     }
 
-    /// Returns whether a cable loses a tenth of its packets or more.
-    pub fn is_lossy(&self) -> bool {
-        let mut cables = self.coming.iter().chain([&self.cables]).flat_map(BTreeMap::values);
-        cables.any(|cable| matches!(cable, Cable::Lossy(0.1..)))
+    /// Returns the share of packets that the worst cable loses.
+    pub fn loss(&self) -> f64 {
+        let cables = self.coming.iter().chain([&self.cables]).flat_map(BTreeMap::values);
+        cables.map(|cable| if let Cable::Lossy(loss) = cable { *loss } else { 0.0 }).fold(0.0, f64::max)
     }
 
     /// Returns a chain of the members in any order, mostly closed to a ring, with up to two further cables.

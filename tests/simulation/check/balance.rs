@@ -3,27 +3,29 @@
 
 use std::collections::BTreeMap;
 
-use rumormq::access::edge::edge_name;
+use rumormq::codec::packet::QoS;
 
-use super::excuses::{NOTICE, starts_empty};
-use super::tally::Excuse;
-use super::{Broken, Finding, Judge};
-use crate::boxes::{BALANCER, QUEUE_GROUP, box_of};
+use super::reach::starts_empty;
+use super::tally::is_unexcused;
+use super::{Broken, Judge};
+use crate::boxes::QUEUE_GROUP;
 use crate::device::{CREW, FLAWED, Habit, ORDERS, ROW_READER, WORKERS};
 use crate::features::{Feature, LATEST_ONLY};
 use crate::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::journal::{Exit, Name};
 use crate::nodes::name_of;
 use crate::operator::Fault;
+use crate::scenario::Room;
 use crate::world::Millis;
-
-/// The time in which the other nodes notice a crash.
-const DETECTION: Millis = 3_000;
 
 /// The exits of a history, by the publishes that they name.
 pub struct Exits<'a> {
     history: &'a History,
     by_name: BTreeMap<Name, Vec<&'a Exit>>,
+    /// The reports of nodes that have taken messages outside their cluster.
+    unjoined: Vec<&'a Exit>,
+    /// The reports that name a session as gone.
+    of_sessions: Vec<&'a Exit>,
 }
 
 impl<'a> Exits<'a> {
@@ -32,23 +34,26 @@ impl<'a> Exits<'a> {
         for exit in &history.journal.exits {
             exit.publishes.iter().for_each(|name| by_name.entry(*name).or_default().push(exit));
         }
-        Exits { history, by_name }
+        let unjoined = history.journal.reports().filter(|loss| loss.reason == "unjoined").collect();
+        let of_sessions = history
+            .journal
+            .reports()
+            .filter(|it| it.reason == "session" && it.kind == "client" && it.publishes.is_empty());
+        Exits { history, by_name, unjoined, of_sessions: of_sessions.collect() }
     }
 
     /// Returns the exits of the message with this payload.
-    fn with(&self, payload: &str) -> impl Iterator<Item = &'a Exit> {
+    pub fn with(&self, payload: &str) -> impl Iterator<Item = &'a Exit> {
         let names = self.history.journal.names_of(payload).iter();
         names.filter_map(|(_, name)| self.by_name.get(name)).flatten().copied()
     }
 
     /// Returns whether the loss of a message was announced for a device, or for a node that may have had its session.
     pub fn is_lost_for(&self, payload: &str, device: DeviceId) -> bool {
-        let is_boxed = self.history.devices[device] == Habit::Boxed;
         self.with(payload).filter(|it| it.is_loss()).any(|loss| match &*loss.kind {
-            "client" if is_boxed => edge_name(&loss.receiver) == Some(box_of(device).1.as_str()),
-            "client" => loss.receiver == self.history.client_id(device),
-            // The load balancer takes a box to any node.
-            "node" if is_boxed => true,
+            "client" => self.history.is_receiver(device, &loss.receiver),
+            // The load balancer takes a box to any node, and a bridge runs on any node.
+            "node" if self.history.devices[device].is_remote() => true,
             "node" => self.may_have_session(loss, device),
             "sink" => device == ROW_READER,
             _ => false,
@@ -79,7 +84,7 @@ impl<'a> Exits<'a> {
     /// Returns whether a node has announced that it had taken this message outside its cluster, since it last started empty.
     fn is_lost_unjoined(&self, message: &Message) -> bool {
         let history = self.history;
-        history.journal.reports().filter(|loss| loss.reason == "unjoined").any(|loss| {
+        self.unjoined.iter().any(|loss| {
             let starts = history.incidents.iter().filter(|it| it.node == loss.node && starts_empty(it));
             let start = starts.map(|it| it.time.start).filter(|at| *at < loss.at).max().unwrap_or(0);
             message.sent.iter().any(|(at, connection)| {
@@ -105,14 +110,15 @@ impl Judge<'_> {
         let [sleepers, workers, queue_workers] =
             [Habit::Sleeping, Habit::Worker, Habit::QueueWorker].map(|habit| history.devices_with(habit));
         let flawed = FLAWED.map(|habit| history.devices_with(habit)).concat();
-        for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.acknowledged.is_some()) {
-            for device in (0..history.devices.len()).filter(|device| history.is_for(message.kind, *device)) {
-                self.tally.deliveries += 1;
-                if self.is_missing(id, device) && !self.is_replaced(id, device) {
+        for (id, message) in history.messages.iter().enumerate() {
+            let receivers = (0..history.devices.len()).filter(|device| history.is_for(message.kind, *device));
+            for device in receivers.filter(|device| is_due(history, message, *device)) {
+                if self.is_lost(id, device) {
                     self.find_lost(id, device);
                 }
             }
             let (group, members) = match message.kind {
+                _ if message.acknowledged.is_none() => continue,
                 Kind::Job => (WORKERS, &sleepers),
                 Kind::Task => (CREW, &workers),
                 Kind::Up => (QUEUE_GROUP, &queue_workers),
@@ -123,64 +129,94 @@ impl Judge<'_> {
                 }
                 _ => continue,
             };
-            self.tally.deliveries += 1;
-            if members.iter().all(|it| history.arrivals(message, *it).is_empty())
-                && !self
-                    .tally
-                    .take(Excuse::SessionEnded, self.exits.is_left_by_crew(&history.payload(id), members))
-                && !self.tally.take(
-                    Excuse::ReportedByName,
-                    self.exits.is_lost_for_group(&history.payload(id), group, members),
-                )
-                && members.iter().all(|it| self.is_owed(id, *it))
-            {
+            let (payload, is_missing) =
+                (history.payload(id), members.iter().all(|it| history.arrivals(message, *it).is_empty()));
+            if is_unexcused!(self.tally, Lost, is_missing, {
+                SessionEnded if message.kind == Kind::Task => self.exits.is_left_by_crew(&payload, members)
+                    || members.iter().any(|it| !self.has_clean_session(id, *it)),
+                ReportedByName => self.exits.is_lost_for_group(&payload, group, members),
+                ReportedUnjoined => self.exits.is_lost_unjoined(message),
+                ReportedWithNode => members.iter().any(|it| self.is_destroyed(id, *it)),
+            }) {
                 self.find_lost(id, members[0]);
             }
         }
     }
 
-    /// Returns whether a message is owed to a device, has not arrived, and is not reported.
-    fn is_missing(&self, id: MessageId, device: DeviceId) -> bool {
-        let history = self.history;
-        // A record does not wait in a backlog for its reader.
-        let is_named = || {
-            !matches!(history.devices[device], Habit::Reader(_))
-                && self.exits.is_lost_for(&history.payload(id), device)
-        };
-        history.arrivals(&history.messages[id], device).is_empty()
-            && !self.tally.take(Excuse::ReportedByName, is_named())
-            && self.is_owed(id, device)
+    /// Returns whether a message has not arrived at a device, and has no excuse.
+    fn is_lost(&self, id: MessageId, device: DeviceId) -> bool {
+        let (history, message) = (self.history, &self.history.messages[id]);
+        let is_reader = matches!(history.devices[device], Habit::Reader(_));
+        is_unexcused!(self.tally, Lost, history.arrivals(message, device).is_empty(), {
+            // A record does not wait in a backlog for its reader.
+            ReportedByName if !is_reader => self.exits.is_lost_for(&history.payload(id), device),
+            SessionEnded if history.devices[device] == Habit::Transient => !self.has_clean_session(id, device),
+            ReportedUnjoined if !is_reader => self.exits.is_lost_unjoined(message),
+            ReportedWithNode => self.is_destroyed(id, device),
+            Expired if message.expiry_secs.is_some() => self.may_expire(id, device),
+            Replaced if self.latest_only_topic(message, device).is_some() => self.is_replaced(id, device),
+            Evicted if is_reader && history.room == Room::Tight => self.may_be_evicted(id, device),
+        })
     }
 
-    /// Returns whether a message has a `latest_only` topic, on which one that may be newer has arrived or is accounted for.
-    fn is_replaced(&self, id: MessageId, device: DeviceId) -> bool {
-        let history = self.history;
-        let topic = |it: &Message| match it.kind {
+    /// Returns whether a message may have waited until its expiry, which each node on the way rounds to whole seconds.
+    fn may_expire(&self, id: MessageId, device: DeviceId) -> bool {
+        let message = &self.history.messages[id];
+        let due = message.sent[0].0 + 1000 * Millis::from(message.expiry_secs.unwrap_or(0).saturating_sub(2));
+        !self.excuses.had_chance(id, device, due) || self.excuses.is_skewed(&(message.sent[0].0..due + 1))
+    }
+
+    /// Returns whether a record may have been deleted for lack of room, before a reader has begun or with a gap that it was told of.
+    fn may_be_evicted(&self, id: MessageId, reader: DeviceId) -> bool {
+        let (history, sent) = (self.history, self.history.messages[id].sent[0].0);
+        let own = || history.connections_of(reader);
+        let gaps =
+            history.gaps.iter().filter(|(_, on, _)| history.connections[*on].device == reader).map(|it| it.0);
+        // One notice stands for all gaps until the next record.
+        let records = own().flat_map(|(on, _)| &history.arrivals_on[on]).map(|(at, _)| *at);
+        let since = records.filter(|at| *at < sent).max().unwrap_or(0);
+        let beginnings = own().filter_map(|(_, it)| it.subscribed).filter(|at| *at >= sent);
+        gaps.filter(|at| *at >= since)
+            .chain(beginnings)
+            .min()
+            .is_some_and(|at| !self.excuses.had_chance(id, reader, at))
+    }
+
+    /// Returns the `latest_only` topic of a message for a device, as a kind.
+    fn latest_only_topic(&self, message: &Message, device: DeviceId) -> Option<Kind> {
+        let reads_all = self.history.devices[device] == Habit::Forgotten;
+        match message.kind {
+            _ if !self.history.has(Feature::LatestOnly) => None,
             Kind::Direct(to) | Kind::Delayed(to, _) => LATEST_ONLY.contains(&to).then_some(Kind::Direct(to)),
-            Kind::Job | Kind::Task | Kind::Row | Kind::Record => {
-                (history.devices[device] == Habit::Forgotten).then_some(it.kind)
-            }
-            Kind::Order { .. } => {
-                (history.devices[device] == Habit::Forgotten).then_some(Kind::Order { is_bad: false })
-            }
+            Kind::Job | Kind::Task | Kind::Row | Kind::Record => reads_all.then_some(message.kind),
+            Kind::Order { .. } => reads_all.then_some(Kind::Order { is_bad: false }),
             _ => None,
+        }
+    }
+
+    /// Returns whether a newer message of the topic has come while this one may have waited, and one that may be newer has arrived
+    /// or is accounted for.
+    fn is_replaced(&self, id: MessageId, device: DeviceId) -> bool {
+        let (history, older) = (self.history, &self.history.messages[id]);
+        let (topic, sent) = (self.latest_only_topic(older, device), older.sent[0].0);
+        let is_delayed = |it: &Message| matches!(it.kind, Kind::Delayed(..));
+        let newer = history.messages.iter().enumerate().filter(|(other, it)| {
+            *other != id
+                && self.latest_only_topic(it, device) == topic
+                && (is_delayed(it) || it.acknowledged.or(it.answered).is_none_or(|at| at >= sent))
+        });
+        let stands_for_it = |(other, it): (MessageId, &Message)| match history.arrivals(it, device).last() {
+            Some(at) => *at >= sent,
+            None => {
+                self.exits.is_lost_for(&history.payload(other), device)
+                    || self.exits.is_lost_unjoined(it)
+                    || self.is_destroyed(other, device)
+                    || it.expiry_secs.is_some() && self.may_expire(other, device)
+            }
         };
-        let older = &history.messages[id];
-        let is_newer = |it: &Message| {
-            topic(it) == topic(older)
-                && (matches!(it.kind, Kind::Delayed(..))
-                    || it.acknowledged.is_none_or(|at| at >= older.sent[0].0))
-        };
-        let stands_for_it = |(newer, it): (MessageId, &Message)| {
-            is_newer(it)
-                && (it.acknowledged.is_some()
-                    && !self.is_missing(newer, device)
-                    && history.arrivals(it, device).is_empty()
-                    || history.arrivals(it, device).last().is_some_and(|at| *at >= older.sent[0].0))
-        };
-        history.has(Feature::LatestOnly)
-            && topic(older).is_some()
-            && history.messages.iter().enumerate().any(stands_for_it)
+        let next = newer.clone().map(|(_, it)| if is_delayed(it) { sent } else { it.sent[0].0 }).min();
+        next.is_some_and(|at| is_delayed(older) || !self.excuses.had_chance(id, device, at)) && { newer }
+            .any(stands_for_it)
     }
 
     fn find_lost(&mut self, id: MessageId, device: DeviceId) {
@@ -188,36 +224,26 @@ impl Judge<'_> {
         self.find(Broken::Lost, device, format!("{}{exits}", self.history.message(id, device)));
     }
 
-    /// Returns whether an acknowledged message has to arrive at a device, unless a report names this very message.
-    fn is_owed(&self, id: MessageId, device: DeviceId) -> bool {
-        let (history, message) = (self.history, &self.history.messages[id]);
-        let habit = history.devices[device];
-        let has_ended =
-            matches!(habit, Habit::Transient | Habit::Worker) && !self.has_clean_session(message, device);
-        let is_forgotten = || match habit {
+    /// Returns whether a message may have been destroyed with a node or a session, and that is reported.
+    fn is_destroyed(&self, id: MessageId, device: DeviceId) -> bool {
+        let message = &self.history.messages[id];
+        let is_forgotten = || match self.history.devices[device] {
             Habit::Transient | Habit::Worker | Habit::QueueWorker | Habit::Flawed(_) => false,
             // With a new session, it begins with the oldest record again.
             Habit::Reader(_) => false,
-            Habit::Boxed => !self.has_session_at_hub(message, device),
-            _ => self.is_forgotten(message, device),
+            Habit::Boxed | Habit::Bridged => !self.has_session_at_hub(message, device),
+            _ => self.is_forgotten(id, device) || self.is_for_absent_session(message, device),
         };
-        !self.tally.take(Excuse::SessionEnded, has_ended)
-            && !self.tally.take(
-                Excuse::ReportedUnjoined,
-                !matches!(habit, Habit::Reader(_)) && self.exits.is_lost_unjoined(message),
-            )
-            && !self.tally.take(
-                Excuse::ReportedWithNode,
-                is_forgotten() || self.excuses.is_reported_with_node(id, device),
-            )
+        self.excuses.is_reported_with_node(id, device) || is_forgotten()
     }
 
     /// Returns whether the hub has had the session of a device's box since before a message. If all places of that may have
     /// been destroyed, an earlier message that has arrived shows the next one. Other sites know its subscriptions later.
     fn has_session_at_hub(&self, message: &Message, device: DeviceId) -> bool {
         let (sent, all) = (message.sent[0].0, self.history.messages.iter());
-        let arrived =
-            all.filter(|it| it.kind == message.kind && !self.history.arrivals(it, device).is_empty());
+        let arrived = all.filter(|it| {
+            it.kind == message.kind && it.sent[0].0 < sent && !self.history.arrivals(it, device).is_empty()
+        });
         let site = |it: &Message| self.history.site_of(self.history.connections[it.sent[0].1].node);
         let shown = arrived.filter_map(|it| {
             let known_here = |at| if site(it) == site(message) { at } else { self.excuses.spread_at(at) };
@@ -229,22 +255,48 @@ impl Judge<'_> {
 
     /// Returns whether a message was for a session that is gone, or came before the next one had its subscriptions. That
     /// the session is gone is a finding of its own.
-    fn is_forgotten(&self, message: &Message, device: DeviceId) -> bool {
+    fn is_forgotten(&self, id: MessageId, device: DeviceId) -> bool {
+        let (sent, on) = self.history.messages[id].sent[0];
         self.history.connections_of(device).any(|(_, connection)| {
             let Some((opened, false)) = connection.opened else { return false };
             let later = self.history.connections_of(device).filter(|(_, it)| it.asked >= connection.asked);
-            let subscribed = later.filter_map(|(_, it)| it.subscribed).next().unwrap_or(Millis::MAX);
-            message.sent[0].0 <= self.excuses.spread_at(subscribed)
-                && self.excuses.is_reported_session(device, &(0..opened))
+            let subscribed = later.filter_map(|(_, it)| it.subscribed).next().unwrap_or(Millis::MAX / 2);
+            self.excuses.is_reported_session(device, &(0..opened))
+                && sent
+                    <= self.excuses.known_at(subscribed, (self.history.connections[on].node, connection.node))
+                && !self.excuses.had_chance(id, device, self.history.troubled_since(connection.asked))
         })
+    }
+
+    /// Returns whether a message has come between the destruction of a device's session and its next connection, and a report says
+    /// that the session is gone. An import or an old disk may have brought the session back meanwhile.
+    fn is_for_absent_session(&self, message: &Message, device: DeviceId) -> bool {
+        let (history, sent) = (self.history, message.sent[0].0);
+        let connections =
+            || history.connections_of(device).filter_map(|(_, it)| Some((it.asked, it.opened?.0)));
+        let last = connections()
+            .filter(|(_, opened)| self.excuses.spread_at(*opened) < sent)
+            .last()
+            .map_or(0, |it| it.0);
+        let next = connections().find(|(asked, _)| *asked > last).map_or(0, |it| it.1 + history.notice);
+        let mut reports = self.exits.of_sessions.iter();
+        let is_named =
+            reports.any(|it| (last..next).contains(&it.at) && history.is_receiver(device, &it.receiver));
+        is_named && self.excuses.may_forget(device, &(last..sent + 1))
+            || history.has_import && self.excuses.is_reported_session(device, &(last..sent + 1))
     }
 
     /// Returns whether a message was for a session that ends with its connection, and has not ended with that. The
     /// messages of a group are not the session's own, so they outlive a worker that restarts.
-    fn has_clean_session(&self, message: &Message, device: DeviceId) -> bool {
-        self.history.connections_of(device).any(|(_, connection)| {
-            let lasts = connection.ended.is_none_or(|(ended, end)| {
-                message.kind == Kind::Task && end != End::Lost && message.acknowledged < Some(ended)
+    fn has_clean_session(&self, id: MessageId, device: DeviceId) -> bool {
+        let message = &self.history.messages[id];
+        let (sent, origin) = (message.sent[0].0, self.history.connections[message.sent[0].1].node);
+        self.history.connections_of(device).filter(|(_, it)| it.asked <= sent).any(|(_, connection)| {
+            let lasts = connection.ended.is_none_or(|(ended, end)| match message.kind {
+                _ if ended <= sent => false,
+                Kind::Task => end != End::Lost && message.acknowledged < Some(ended),
+                Kind::Delayed(..) => false,
+                _ => self.excuses.had_chance(id, device, ended),
             });
             // A client does not know that its session is over if it is too busy to read, or its machine is gone for good.
             let is_over = |it: &Incident| {
@@ -255,108 +307,27 @@ impl Judge<'_> {
             };
             lasts
                 && !self.history.incidents.iter().any(is_over)
-                && connection.subscribed.is_some_and(|at| self.excuses.known_at(at) < message.sent[0].0)
+                && connection
+                    .subscribed
+                    .is_some_and(|at| self.excuses.known_at(at, (origin, connection.node)) < sent)
         })
     }
+}
 
-    /// Judges the losses that nodes are certain of. Only after a fault can a message come from a place that a node does not know.
-    pub(super) fn false_alarms(&mut self) {
-        let history = self.history;
-        for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.sent.len() == 1) {
-            for loss in Vec::from_iter(self.exits.with(&history.payload(id)).filter(|it| it.is_certain)) {
-                let mut devices = 0..history.devices.len();
-                let arrivals: Option<Vec<Millis>> = match &*loss.kind {
-                    "client" => devices
-                        .find(|it| {
-                            history.client_id(*it) == loss.receiver && history.devices[*it] != Habit::Twin
-                        })
-                        .and_then(|it| Some(vec![*history.arrivals(message, it).first()?])),
-                    "node" => devices
-                        .filter(|it| history.is_for(message.kind, *it))
-                        .map(|it| history.arrivals(message, it).first().copied())
-                        .collect(),
-                    // Other subscribers have their own copies.
-                    "group" => devices
-                        .filter(|it| !history.is_for(message.kind, *it))
-                        .flat_map(|it| history.arrivals(message, it))
-                        .min()
-                        .map(|at| vec![at]),
-                    _ => message.delivered.first().map(|(at, _)| vec![*at]),
-                };
-                let Some(last) = arrivals.map(|all| all.into_iter().fold(loss.at, Millis::max)) else {
-                    continue;
-                };
-                if loss.kind == "node" || !self.excuses.is_disrupted(&(message.sent[0].0..last + 1)) {
-                    self.find(
-                        Broken::FalseAlarm,
-                        message.from,
-                        format!("{loss}: {}", history.message(id, message.from)),
-                    );
-                }
-            }
-        }
-    }
-
-    /// Returns whether a report is that of an outdated replica, and a possible keeper was killed just after the
-    /// replica's machine was lost, or stood still then. That keeper cannot know whether it has the last changes. This
-    /// excuses no missing message.
-    fn may_lack_end_of_copy(&self, loss: &Exit) -> bool {
-        let history = self.history;
-        let before = || history.incidents.iter().filter(|it| it.time.start <= loss.at);
-        let is_lost = |it: &&Incident| {
-            matches!(it.fault, Fault::LoseDisk | Fault::Forget) && name_of(it.node).as_str() == loss.receiver
-        };
-        let is_unnoticed = |lost: &Incident| {
-            before().any(|it| {
-                let undetected = lost.time.start..lost.time.start + DETECTION;
-                let has_missed_it = match it.fault {
-                    Fault::Kill => undetected.contains(&it.time.start),
-                    Fault::Pause => it.time.start < undetected.end && undetected.start <= it.time.end,
-                    _ => false,
-                };
-                has_missed_it
-                    && it.node != lost.node
-                    && history.site_of(it.node) == history.site_of(lost.node)
-            })
-        };
-        loss.reason == "session"
-            && loss.publishes.is_empty()
-            && before().rfind(is_lost).is_some_and(is_unnoticed)
-    }
-
-    /// Judges the losses that nodes have announced: each needs a cause, and the operator has to see it.
-    pub(super) fn announcements(&mut self) {
-        let history = self.history;
-        let causeless = history.journal.reports().filter(|loss| !self.excuses.may_announce(loss));
-        let causeless = causeless.filter(|loss| !self.may_lack_end_of_copy(loss));
-        let mut texts: Vec<_> = causeless.map(Exit::to_string).collect();
-        // A report outlives its node, unless it is destroyed before it has spread.
-        let asked = history.shown_losses.values().map(|(at, _)| *at).min().unwrap_or(0);
-        let is_unspread = |loss: &Exit| {
-            let end = self.excuses.split_until(loss.at) + 2 * NOTICE;
-            history.incidents.iter().any(|it| {
-                it.node == loss.node
-                    && it.fault.ends_process()
-                    && it.ended.is_some_and(|at| (loss.at..end).contains(&at))
-            })
-        };
-        let lasting =
-            history.journal.losses().filter(|it| it.at < asked && it.node < BALANCER && !is_unspread(it));
-        let logged: u64 = lasting.map(|loss| loss.messages).sum();
-        let shown: u64 = history.shown_losses.values().map(|(_, shown)| shown).sum();
-        texts.extend((shown < logged).then(|| format!("the nodes show {shown} of {logged} losses")));
-        let notices =
-            history.journal.reports().filter(|it| !it.is_loss() && it.at < asked && it.node < BALANCER);
-        let hidden = notices.filter(|it| !is_unspread(it)).flat_map(|notice| {
-            let is_named = |node: &String| notice.notice.contains(&format!("/{node}#"));
-            let without = history.shown_unknown.iter().filter(move |(_, shown)| !shown.iter().any(is_named));
-            without.map(move |(node, _)| format!("n{node} does not show {notice}"))
-        });
-        texts.extend(hidden);
-        self.findings.extend(texts.into_iter().map(|text| Finding {
-            broken: Broken::Announced,
-            device: None,
-            text,
-        }));
-    }
+/// Returns whether a device has to get a message. One with QoS 0 has to arrive at a connected device in the calm phase on a LAN.
+fn is_due(history: &History, message: &Message, device: DeviceId) -> bool {
+    let sent = message.sent[0].0;
+    let is_calm =
+        history.calm.as_ref().is_some_and(|it| it.time.contains(&sent) && it.loss == 0.0 && it.hops == 1);
+    let is_connected = || {
+        history.connections_of(device).any(|(_, it)| it.asked + history.notice < sent && it.ended.is_none())
+    };
+    let has_room = history.room != Room::Tight && !history.has(Feature::QueueLimit);
+    message.acknowledged.is_some()
+        || message.qos == QoS::AtMostOnce
+            && is_calm
+            && has_room
+            && history.devices[device] == Habit::Steady
+            && is_connected()
+            && history.connections[message.sent[0].1].ended.is_none_or(|(at, _)| at > sent + history.notice)
 }

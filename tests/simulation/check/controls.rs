@@ -50,7 +50,23 @@ fn the_checker_notices_each_broken_promise() {
         assert_eq!(broken(&|it| first(it).delivered.clear()), [Broken::Lost]);
         assert_eq!(broken(&|it| first(it).delivered.extend_from_within(..)), [Broken::Doubled]);
         assert_eq!(broken(&|it| first(it).delivered[0].0 += 1_000_000), [Broken::Reordered]);
-        assert_eq!(broken(&|it| first(it).acknowledged = Some(first(it).sent[0].0 + 501)), [Broken::Stalled]);
+        let calm = history.calm.as_ref().expect("a calm phase").time.clone();
+        let timed = history
+            .messages
+            .iter()
+            .position(|it| it.from == 1 && calm.contains(&it.sent[0].0))
+            .expect("a publish");
+        let answer = |it: &mut History, after| {
+            it.messages[timed].answered = Some(it.messages[timed].sent[0].0 + after)
+        };
+        assert_eq!(broken(&|it| answer(it, 500)), []);
+        assert_eq!(broken(&|it| answer(it, 510)), [Broken::Stalled]);
+        assert_eq!(broken(&|it| it.messages[timed].answered = None), [Broken::Unanswered]);
+        let timed = history.connections.iter().position(|it| calm.contains(&it.asked)).expect("a CONNECT");
+        assert_eq!(
+            broken(&|it| it.connections[timed].opened.iter_mut().for_each(|it| it.0 += 510)),
+            [Broken::Stalled]
+        );
         let (last, _) = history.connections_of(4).last().expect("a connection");
         assert_eq!(
             broken(&|it| it.connections[last].opened.iter_mut().for_each(|it| it.1 = false)),
@@ -65,9 +81,9 @@ fn the_checker_notices_each_broken_promise() {
             broken(&|it| it.messages[probe].delivered = it.messages[probe].sent.clone()),
             [Broken::Subscription]
         );
-        assert_eq!(broken(&|it| it.wills.clear()), [Broken::Will]);
-        assert_eq!(broken(&|it| it.wills.extend_from_within(..1)), [Broken::Will]);
-        assert_eq!(broken(&|it| it.wills.push((1, last))), [Broken::Will]);
+        assert_eq!(broken(&|it| it.wills.clear()), [Broken::MissingWill]);
+        assert_eq!(broken(&|it| it.wills.extend_from_within(..1)), [Broken::SecondWill]);
+        assert_eq!(broken(&|it| it.wills.push((1, last))), [Broken::FalseWill]);
         for topic in ["status/1", "reading/1"] {
             assert_eq!(
                 broken(&|it| it.retained.values_mut().for_each(|all| drop(all.remove(topic)))),
@@ -111,6 +127,7 @@ fn the_checker_notices_each_broken_promise() {
         };
         assert_eq!(broken(&leaks), [Broken::Leaked]);
         assert_eq!(broken(&|it| it.copies.extend([(1, 1)])), [Broken::NoCopy]);
+        assert_eq!(broken(&|it| it.diverged.push(String::new())), [Broken::Diverged]);
         assert_eq!(broken(&|it| it.unsettled.push(1)), [Broken::Unsettled]);
         assert_eq!(broken(&|it| it.leaks.push(1)), [Broken::Accounting]);
     });
@@ -177,6 +194,7 @@ fn the_checker_notices_a_record_that_is_lost_or_out_of_order() {
                 ended: None,
                 has_disk: true,
                 had_replica: true,
+                is_relay: false,
             };
             broken(&History { incidents: vec![incident], ..history.clone() })
         };

@@ -2,10 +2,11 @@
 
 use std::ops::Range;
 
-use super::excuses::{Excuses, MERGE, NOTICE, is_apart, lasting, overlap};
-use crate::device::Habit;
+use super::excuses::{Excuses, MERGE};
+use super::reach::{is_apart, overlap};
 use crate::history::{DeviceId, History, Kind, MessageId};
 use crate::nodes::name_of;
+use crate::operator::Fault;
 use crate::world::{HostId, Millis};
 
 /// A fault that may have destroyed the only copy of some data.
@@ -14,24 +15,34 @@ pub struct Destruction {
     pub at: Millis,
     /// The time in which that data was changed. It is empty if the node only cannot reach the data.
     pub changes: Range<Millis>,
+    /// The devices whose sessions may have been among that data.
+    sessions: Vec<DeviceId>,
+    /// The devices for which a report names the session or the node.
+    reported: Vec<DeviceId>,
 }
 
 impl Destruction {
+    pub fn new(node: HostId, at: Millis, changes: Range<Millis>) -> Destruction {
+        Destruction { node, at, changes, sessions: Vec::new(), reported: Vec::new() }
+    }
+
     /// Returns whether the node may have had what another one had at an earlier time: as that node, or in its place.
     fn may_have_state_of(&self, history: &History, node: HostId, since: Millis) -> bool {
         let mut absences = history.incidents.iter().filter(|it| it.fault.ends_process() || is_apart(it));
         node == self.node
-            || absences.any(|it| it.node == node && overlap(&lasting(it), &(since..self.at + 1)))
+            || absences.any(|it| it.node == node && overlap(&history.lasting(it), &(since..self.at + 1)))
     }
 
     /// Returns whether a report names the device, the node, or a node that was down with it.
     fn is_reported(&self, history: &History, device: DeviceId) -> bool {
-        let down =
-            history.incidents.iter().filter(|it| it.fault.ends_process() && lasting(it).contains(&self.at));
+        let down = history
+            .incidents
+            .iter()
+            .filter(|it| it.fault.ends_process() && history.lasting(it).contains(&self.at));
         let nodes = Vec::from_iter(down.map(|it| it.node).chain([self.node]));
         let mut reports = history.journal.reports().filter(|it| it.publishes.is_empty() && it.at >= self.at);
         reports.any(|loss| match &*loss.kind {
-            "client" => loss.receiver == history.client_id(device),
+            "client" => history.is_receiver(device, &loss.receiver),
             "node" => nodes.iter().any(|node| name_of(*node).as_str() == loss.receiver),
             _ => loss.reason == "damage" && nodes.contains(&loss.node),
         })
@@ -39,10 +50,21 @@ impl Destruction {
 }
 
 impl Excuses<'_> {
+    /// Finds the devices that each destruction concerns.
+    pub(super) fn attribute_destructions(&mut self) {
+        let (mut all, devices) = (std::mem::take(&mut self.destructions), 0..self.history.devices.len());
+        for it in &mut all {
+            it.sessions = devices.clone().filter(|device| self.may_have_session(it, *device)).collect();
+            it.reported = devices.clone().filter(|device| it.is_reported(self.history, *device)).collect();
+        }
+        self.destructions = all;
+    }
+
     /// Returns whether the only copy of a change that a node has made at this time may have been destroyed.
     pub fn is_destroyed(&self, node: HostId, changed: Millis) -> bool {
-        let has_spread =
-            |it: &Destruction| changed + NOTICE < it.at && !self.is_split(&(changed..changed + NOTICE));
+        let has_spread = |it: &Destruction| {
+            changed + self.history.notice < it.at && !self.is_split(&(changed..changed + self.history.notice))
+        };
         let mut all = self.destructions.iter().filter(|it| it.changes.contains(&changed));
         all.any(|it| it.may_have_state_of(self.history, node, changed) && !has_spread(it))
     }
@@ -60,26 +82,45 @@ impl Excuses<'_> {
         }
         self.destructions.iter().any(|it| {
             let mut places = places.iter().filter(|(at, _)| it.changes.contains(at));
-            places.any(|(at, node)| {
-                it.may_have_state_of(history, *node, *at) || self.may_have_session(it, device)
-            }) && it.is_reported(history, device)
+            // Without a replica, the node has only what has waited on it.
+            it.reported.contains(&device)
+                && places.any(|(at, node)| {
+                    it.sessions.contains(&device) || it.may_have_state_of(history, *node, *at)
+                })
+                && !self.had_chance(id, device, history.troubled_since(it.at))
         })
     }
 
     /// Returns whether the only copy of a device's session may have been destroyed in this time.
     pub fn may_forget(&self, device: DeviceId, time: &Range<Millis>) -> bool {
-        self.destructions_in(time).any(|it| self.may_have_session(it, device))
+        self.destructions_in(time).any(|it| it.sessions.contains(&device))
     }
 
     /// Like [`Excuses::may_forget`], and that loss is reported.
     pub fn is_reported_session(&self, device: DeviceId, time: &Range<Millis>) -> bool {
-        self.destructions_in(time)
-            .any(|it| self.may_have_session(it, device) && it.is_reported(self.history, device))
+        self.destructions_in(time).any(|it| it.sessions.contains(&device) && it.reported.contains(&device))
     }
 
-    /// Returns whether the only copy of what this node has had may have been destroyed in this time.
-    pub fn may_forget_node(&self, node: HostId, time: &Range<Millis>) -> bool {
-        self.destructions_in(time).any(|it| it.may_have_state_of(self.history, node, time.start))
+    /// Returns whether a device's session may have gone back to a state from before a change in this time.
+    pub fn may_revert(&self, device: DeviceId, changed: &Range<Millis>) -> bool {
+        self.destructions_after(changed).any(|it| it.sessions.contains(&device))
+    }
+
+    /// Like [`Excuses::may_revert`], for all that this node has had.
+    pub fn may_revert_node(&self, node: HostId, changed: &Range<Millis>) -> bool {
+        self.destructions_after(changed).any(|it| it.may_have_state_of(self.history, node, changed.start))
+    }
+
+    /// Returns the destructions after which the newest replica may lack a change of this time.
+    fn destructions_after(&self, changed: &Range<Millis>) -> impl Iterator<Item = &Destruction> {
+        let history = self.history;
+        self.destructions.iter().filter(|it| {
+            let is_old_disk = history.incidents.iter().any(|fault| {
+                fault.fault == Fault::OldDisk && (fault.node, fault.time.start) == (it.node, it.at)
+            });
+            let since = if is_old_disk { history.snapshots_taken } else { history.troubled_since(it.at) };
+            overlap(&(since..it.changes.end.max(it.at + history.notice)), changed)
+        })
     }
 
     /// Returns whether the only copy of any data may have been destroyed in this time. This explains reports, and excuses no loss.
@@ -88,16 +129,16 @@ impl Excuses<'_> {
     }
 
     fn destructions_in(&self, time: &Range<Millis>) -> impl Iterator<Item = &Destruction> {
-        self.destructions.iter().filter(|it| overlap(&(it.at..it.at + NOTICE), time))
+        self.destructions.iter().filter(|it| overlap(&(it.at..it.at + self.history.notice), time))
     }
 
     /// A session is on the node of a visit until the next connection has opened, and the two nodes have met.
     fn may_have_session(&self, destruction: &Destruction, device: DeviceId) -> bool {
         let history = self.history;
-        let until = self.split_until(destruction.at).max(destruction.changes.end) + NOTICE;
+        let until = self.split_until(destruction.at).max(destruction.changes.end) + self.history.notice;
         let mut visits = history.connections.iter().filter(|it| it.device == device && it.asked <= until);
-        // The load balancer takes a box to any node.
-        history.devices[device] == Habit::Boxed
+        // The load balancer takes a box to any node, and a bridge runs on any node.
+        history.devices[device].is_remote()
             || visits.any(|visit| {
                 let next = history
                     .connections_of(device)

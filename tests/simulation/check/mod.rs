@@ -1,28 +1,31 @@
 //! Judges a history by the promises of `docs/reference/delivery.md`. [`excuses`] has that page's exceptions.
+//!
+//! Only [`liveness`] has deadlines. All else is judged when nothing waits any more.
 
 mod balance;
 #[cfg(test)]
 mod controls;
 mod destruction;
 mod excuses;
+mod liveness;
 mod messages;
+mod reach;
 mod records;
+mod reports;
 mod sessions;
 mod tally;
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::ops::Range;
 
 use crate::device::Habit;
-use crate::features::Feature;
 use crate::history::{DeviceId, History};
-use crate::operator::Fault;
-use crate::scenario::Room;
 use balance::Exits;
-use excuses::{Excuses, NOTICE};
+use excuses::Excuses;
+pub use reach::NEW_LINE;
 pub use records::CLOCKS_KNOWN;
-use tally::Tally;
+pub use tally::WIDTHS_MAX;
+use tally::{Tally, is_unexcused};
 
 /// A promise that can be broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,24 +38,30 @@ pub enum Broken {
     FalseAlarm,
     /// A good job is a dead letter.
     Condemned,
-    /// A QoS 2 message has arrived more than once.
+    /// A message with QoS 0 or 2 has arrived more than once.
     Doubled,
+    /// A message has arrived after its expiry.
+    Outdated,
     /// A message has overtaken an earlier one of its publisher's connection, or a record one of its publisher.
     Reordered,
     /// A reader was told of a gap, although no record has reached a limit, or was not told of one.
     Gap,
-    /// A message of `local_topics` has arrived in another site.
+    /// A message of `local_topics` has arrived in another site, or a message at a device that may not read it.
     Leaked,
-    /// An acknowledgement was slow although no fault was recent.
+    /// An answer was slow in the calm phase.
     Stalled,
+    /// A publish has no answer at the end.
+    Unanswered,
     /// A device was told that it has no session.
     SessionGone,
     /// A subscription is missing, or one is back that the device had ended.
     Subscription,
     /// A device was disconnected for no reason, or is not connected at the end.
     Disconnected,
-    /// A will was published twice, not at all, or without reason.
-    Will,
+    /// A will was published twice, without reason, or not at all.
+    SecondWill,
+    FalseWill,
+    MissingWill,
     /// A retained message is not the latest one, or says that a connected device is offline.
     Retained,
     /// The last retained publish that a subscriber has got is not the topic's retained message.
@@ -61,8 +70,8 @@ pub enum Broken {
     Undone,
     /// A node does not see a member alive at the end.
     Apart,
-    /// A node that was stopped took long to be ready again, although no other fault was recent.
-    SlowStart,
+    /// Two nodes of a site have different tables at the end, or a node says that it has not converged.
+    Diverged,
     /// A node has no replica of its sessions at the end.
     NoCopy,
     /// A node still keeps the routes of an earlier start of a member at the end.
@@ -93,26 +102,30 @@ impl Judge<'_> {
         self.findings.push(Finding { broken, device: Some(device), text });
     }
 
-    /// Judges the time that the nodes of a rolling restart take to be ready again.
-    fn starts(&mut self) {
-        let (restarts, others): (Vec<_>, Vec<_>) =
-            self.history.incidents.iter().partition(|it| it.fault == Fault::RollingRestart);
-        for restart in restarts {
-            let Range { start, end } = restart.time;
-            let is_calm = others.iter().all(|it| it.time.start > end || it.time.end + NOTICE < start);
-            let limit = match self.history.layout {
-                // Each round of questions takes seconds on a full WAN link, so the start may take all of `join_grace`.
-                Some(_) if self.history.has(Feature::ThinLines) => 3 * NOTICE,
-                Some(_) => 2 * NOTICE,
-                None => NOTICE,
-            };
-            // A start waits for replicas, which a keeper without room declines.
-            if is_calm && self.history.room != Room::Tight && end > restart.ended.unwrap_or(start) + limit {
-                self.findings.push(Finding {
-                    broken: Broken::SlowStart,
-                    device: None,
-                    text: restart.to_string(),
-                });
+    /// Judges what the nodes show at the end.
+    fn end_state(&mut self) {
+        let history = self.history;
+        let mut find = |broken, text| self.findings.push(Finding { broken, device: None, text });
+        history
+            .apart
+            .iter()
+            .for_each(|(node, member)| find(Broken::Apart, format!("n{node} misses {member}")));
+        history.diverged.iter().for_each(|text| find(Broken::Diverged, text.clone()));
+        for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
+            find(Broken::NoCopy, format!("n{node} says session_copies {copies}"));
+        }
+        for node in &history.unsettled {
+            find(Broken::Unsettled, format!("n{node} has two starts of one member"));
+        }
+        history
+            .leaks
+            .iter()
+            .for_each(|node| find(Broken::Accounting, format!("n{node} counts memory for backlogs")));
+        for (node, decision, is_in_force) in &history.decisions {
+            if is_unexcused!(self.tally, Undone, !is_in_force, {
+                DestroyedReplica => self.excuses.is_destroyed(decision.node, decision.at),
+            }) {
+                find(Broken::Undone, format!("n{node} lacks {decision:?}"));
             }
         }
     }
@@ -120,16 +133,20 @@ impl Judge<'_> {
 
 /// Returns all broken promises.
 pub fn findings(history: &History) -> Vec<Finding> {
-    verdict(history).0
+    judge(history, Tally::default()).0
 }
 
 /// Like [`findings`], with the excuses that the history has needed.
 pub fn verdict(history: &History) -> (Vec<Finding>, Tally) {
+    judge(history, Tally { measures_widths: true, ..Tally::default() })
+}
+
+fn judge(history: &History, tally: Tally) -> (Vec<Finding>, Tally) {
     let mut judge = Judge {
         history,
         excuses: Excuses::of(history),
         exits: Exits::of(history),
-        tally: Tally::default(),
+        tally,
         findings: Vec::new(),
     };
     for (device, habit) in history.devices.iter().enumerate() {
@@ -139,7 +156,7 @@ pub fn verdict(history: &History) -> (Vec<Finding>, Tally) {
         }
         // Twins take one session from each other, a slow or flawed worker does not keep its connection, and the faults
         // of boxes are no incidents.
-        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Flawed(_) | Habit::Boxed) {
+        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Flawed(_)) && !habit.is_remote() {
             judge.connections(device);
         }
         if !habit.is_guest() {
@@ -150,40 +167,14 @@ pub fn verdict(history: &History) -> (Vec<Finding>, Tally) {
     judge.gaps();
     judge.announcements();
     judge.false_alarms();
-    judge.local_messages();
+    judge.leaks();
+    judge.expiries();
     judge.jobs();
-    judge.acknowledgements();
-    judge.starts();
+    judge.answers_in_time();
+    judge.answers_at_all();
     judge.wills();
     judge.last_values();
-    for (node, member) in &history.apart {
-        judge.findings.push(Finding {
-            broken: Broken::Apart,
-            device: None,
-            text: format!("n{node} misses {member}"),
-        });
-    }
-    for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
-        let text = format!("n{node} says session_copies {copies}");
-        judge.findings.push(Finding { broken: Broken::NoCopy, device: None, text });
-    }
-    for node in &history.unsettled {
-        let text = format!("n{node} has two starts of one member");
-        judge.findings.push(Finding { broken: Broken::Unsettled, device: None, text });
-    }
-    for node in &history.leaks {
-        let text = format!("n{node} counts memory for backlogs");
-        judge.findings.push(Finding { broken: Broken::Accounting, device: None, text });
-    }
-    for (node, decision) in &history.undone {
-        if !judge.excuses.is_destroyed(decision.node, decision.at) {
-            judge.findings.push(Finding {
-                broken: Broken::Undone,
-                device: None,
-                text: format!("n{node} lacks {decision:?}"),
-            });
-        }
-    }
+    judge.end_state();
     (judge.findings, judge.tally)
 }
 

@@ -4,13 +4,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::excuses::{TAKEOVER, is_apart, lasting, overlap};
-use super::tally::Excuse;
+use super::excuses::TAKEOVER;
+use super::reach::overlap;
+use super::tally::is_unexcused;
 use super::{Broken, Judge};
 use crate::device::{Habit, Reader};
 use crate::features::Feature;
 use crate::history::{DeviceId, History, Incident, Kind, Message, MessageId, Seconds};
 use crate::operator::Fault;
+use crate::scenario::Room;
 use crate::world::{HostId, Millis};
 
 /// The time in which nodes that reach each other learn of each other's clocks, with a second to spare.
@@ -30,21 +32,22 @@ impl Judge<'_> {
             if !of_publisher.insert(id) || message.acknowledged.is_none() {
                 continue;
             }
-            let mut excuse = None;
-            let overtaker = of_publisher.range(id + 1..).copied().find(|later| {
-                let (sent, later) = (message.sent[0].0, &history.messages[*later]);
-                let arrived = history.arrivals(later, reader)[0];
-                excuse = was_unreachable(
-                    history,
-                    message,
-                    reader,
-                    &(sent.max(arrived.saturating_sub(FETCHED))..arrived + 1),
-                )
-                .then_some(Excuse::RecorderUnreachable)
-                .or(self.excuses.is_skewed(&(sent..later.sent[0].0 + 1)).then_some(Excuse::NoCommonTime));
-                excuse.is_none()
+            let sent = message.sent[0].0;
+            let is_unexcused = |later: MessageId, is_ahead: bool| {
+                let later = &history.messages[later];
+                let arrived = history.arrivals(if is_ahead { later } else { message }, reader)[0];
+                let fetched = sent.max(arrived.saturating_sub(FETCHED + history.notice))..arrived + 1;
+                is_unexcused!(self.tally, Reordered, is_ahead, {
+                    RecorderUnreachable => !is_in_one_place(history, message, later, arrived) && was_unreachable(history, message, reader, &fetched),
+                    NoCommonTime => self.excuses.is_skewed(&(sent..later.sent[0].0 + 1)),
+                })
+            };
+            let overtaker = of_publisher.range(id + 1..).copied().find(|later| is_unexcused(*later, true));
+            let mut later = (id + 1..history.messages.len()).filter(|_| of_publisher.last() == Some(&id));
+            let next = later.find(|it| {
+                (history.messages[*it].from, history.messages[*it].kind) == (message.from, Kind::Record)
             });
-            excuse.inspect(|excuse| _ = self.tally.take(*excuse, true));
+            next.inspect(|next| _ = is_unexcused(*next, false));
             if let Some(later) = overtaker {
                 let text =
                     format!("{} before {}", history.message(later, reader), history.message(id, reader));
@@ -53,11 +56,15 @@ impl Judge<'_> {
         }
     }
 
-    /// Judges the gaps. No record of a scenario is old enough to end, and the budgets have room for all.
-    /// So each gap has to be that of a reported loss. A reader that comes afterwards has to be told of a gap if a record is missing.
+    /// Judges the gaps. No record of a scenario is old enough to end, so unless the budgets are tight,
+    /// each gap has to be that of a reported loss. A reader that comes afterwards has to be told of a gap if a record is missing.
     pub(super) fn gaps(&mut self) {
         let history = self.history;
-        for reader in history.devices_with(Habit::Reader(Reader::Late)) {
+        for reader in history
+            .devices_with(Habit::Reader(Reader::Late))
+            .into_iter()
+            .filter(|_| history.room != Room::Tight)
+        {
             let is_missing = |it: &Message| {
                 it.kind == Kind::Record
                     && it.acknowledged.is_some()
@@ -74,7 +81,10 @@ impl Judge<'_> {
                 (it.is_loss() || !it.notice.is_empty()) && it.at <= at && reasons.contains(&&*it.reason)
             })
         };
-        for &(at, on, _) in history.gaps.iter().filter(|(at, _, is_possible)| !is_reported(*at, *is_possible))
+        for &(at, on, _) in history
+            .gaps
+            .iter()
+            .filter(|(at, _, is_possible)| history.room != Room::Tight && !is_reported(*at, *is_possible))
         {
             let text = format!("at {} on {}", Seconds(at), history.connection(on));
             self.find(Broken::Gap, history.connections[on].device, text);
@@ -85,6 +95,16 @@ impl Judge<'_> {
 /// Returns the nodes that may have recorded a message.
 fn recorders(history: &History, message: &Message) -> BTreeSet<HostId> {
     message.sent.iter().map(|(_, on)| history.connections[*on].node).collect()
+}
+
+/// Returns whether one node has recorded both messages, and has kept its records until this time.
+fn is_in_one_place(history: &History, one: &Message, other: &Message, until: Millis) -> bool {
+    let nodes = recorders(history, one);
+    nodes.len() == 1
+        && nodes == recorders(history, other)
+        && !history
+            .faults_in(one.sent[0].0..until + 1)
+            .any(|it| nodes.contains(&it.node) && (hands_over(history, it) || it.fault == Fault::Damage))
 }
 
 /// Returns the nodes that have had a reader's session, each from the CONNECT until the next connection has opened.
@@ -99,12 +119,12 @@ fn owners(history: &History, reader: DeviceId) -> Vec<(HostId, Range<Millis>)> {
 /// Returns whether, in this time, the reader's node could not reach a node that may have had the record.
 fn was_unreachable(history: &History, record: &Message, reader: DeviceId, time: &Range<Millis>) -> bool {
     let (recorders, owners) = (recorders(history, record), owners(history, reader));
-    let mut recent = history.incidents.iter().filter(|it| overlap(&lasting(it), time));
+    let mut recent = history.incidents.iter().filter(|it| overlap(&history.lasting(it), time));
     recent.any(|incident| {
-        let both = incident.time.start.max(time.start)..lasting(incident).end.min(time.end);
+        let both = incident.time.start.max(time.start)..history.lasting(incident).end.min(time.end);
         let is_handed_over = history.incidents.iter().any(|it| {
             recorders.contains(&it.node)
-                && hands_over(it)
+                && hands_over(history, it)
                 && record.sent[0].0 <= it.time.end
                 && it.time.start < both.end
         });
@@ -119,27 +139,24 @@ fn was_unreachable(history: &History, record: &Message, reader: DeviceId, time: 
 }
 
 /// Returns whether another node may have the only records of this one after the fault.
-fn hands_over(incident: &Incident) -> bool {
-    let is_long = lasting(incident).end >= incident.time.start + TAKEOVER;
+fn hands_over(history: &History, incident: &Incident) -> bool {
+    let is_long = history.lasting(incident).end >= incident.time.start + TAKEOVER;
     matches!(incident.fault, Fault::Drain | Fault::Leave | Fault::Forget | Fault::LoseDisk | Fault::OldDisk)
         || incident.fault.ends_process() && (is_long || !incident.has_disk)
 }
 
 /// Returns whether a fault keeps the owner of a session from reaching the holder of a record.
 fn hides(history: &History, incident: &Incident, holder: HostId, owner: HostId) -> bool {
-    let node = incident.node;
-    let is_between = |other: HostId| [(node, other), (other, node)].contains(&(holder, owner));
-    let is_relayed =
-        history.site_of(holder) != history.site_of(owner) || history.has(Feature::Mesh) && holder != owner;
+    let is_direct = history.site_of(holder) == history.site_of(owner)
+        && !history.has(Feature::Mesh)
+        && !incident.is_relay;
     match incident.fault {
-        // The node may be on the way between the two.
-        fault if is_relayed && (fault.ends_process() || is_apart(incident)) => true,
         // A node answers until it has handed its records over, unless it stops in place of leaving.
-        Fault::Drain | Fault::Leave => node == holder && is_member_after(history, incident),
-        fault if fault.ends_process() => node == holder,
-        Fault::CutFrom(other) => is_between(other),
-        Fault::Split(partner) if is_between(partner) => false,
-        _ => is_apart(incident) && holder != owner && [holder, owner].contains(&node),
+        Fault::Drain | Fault::Leave if is_direct => {
+            incident.node == holder && is_member_after(history, incident)
+        }
+        fault if fault.ends_process() && is_direct => incident.node == holder,
+        _ => history.parts(incident, holder, owner),
     }
 }
 
