@@ -22,7 +22,7 @@ use crate::set::ReplicatedSet;
 
 /// The round trips within which the membership has judged a new member.
 const NEW_MEMBER_VERDICT_ROUND_TRIPS: u32 = 64;
-/// The least time for that, unless the member's link has closed. A newcomer has measured no round trip yet, and its seed's queue
+/// The least time for that on quiet links, unless the member's link has closed. A newcomer has measured no round trip yet, and its seed's queue
 /// may be full of answers to other newcomers. A quiet link that stays silent is closed after this time, too.
 const NEW_MEMBER_VERDICT_MIN: Duration = Duration::from_secs(15);
 
@@ -474,8 +474,9 @@ impl Node {
             .unlinked_at
             .is_some_and(|at| now.saturating_duration_since(at) <= self.config.evidence_window);
         // On a slow or lossy network, the first verdict on a new member takes a while. The link that vouched may be replaced meanwhile.
-        let is_new = member.is_new(now)
-            || !self.has_periodic_links && now < member.first_seen + NEW_MEMBER_VERDICT_MIN;
+        let has_quiet_links = !self.has_periodic_links && !self.links.is_empty();
+        let is_new =
+            member.is_new(now) || has_quiet_links && now < member.first_seen + NEW_MEMBER_VERDICT_MIN;
         let awaits_verdict = member.is_live()
             && (member.unlinked_at.is_none() && is_new
                 || now < member.first_seen + NEW_MEMBER_VERDICT_ROUND_TRIPS * self.round_trip);
