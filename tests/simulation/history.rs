@@ -58,6 +58,12 @@ pub struct History {
     pub retained: BTreeMap<HostId, BTreeMap<String, String>>,
     /// The last message of each topic below `status` that a device has got in its present session.
     pub last_values: BTreeMap<(DeviceId, String), String>,
+    pub end: EndState,
+}
+
+/// The answers of the nodes at the end.
+#[derive(Clone, Debug, Default)]
+pub struct EndState {
     /// The nodes at the end, each with a member that it does not see alive, or a former one that it still misses.
     pub apart: Vec<(HostId, String)>,
     /// The nodes at the end, each with a decision and whether that is in force there.

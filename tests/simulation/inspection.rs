@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use crate::device::Plant;
 use crate::features::Feature;
-use crate::history::History;
+use crate::history::{EndState, History};
 use crate::journal::Journal;
 use crate::mqtt::{self, Connection, Login};
 use crate::nodes::{Nodes, name_of};
@@ -26,7 +26,7 @@ const PATIENCE: Millis = 120_000;
 
 /// Returns the history so far, with the present state of the nodes as its end.
 pub fn inspect(operator: &mut Operator, plant: &Arc<Mutex<Plant>>) -> History {
-    let (nodes, mut end) = (&mut operator.nodes, History::default());
+    let (nodes, mut end) = (&mut operator.nodes, EndState::default());
     let members = nodes.members();
     let views = BTreeMap::from_iter(
         members
@@ -78,32 +78,7 @@ pub fn inspect(operator: &mut Operator, plant: &Arc<Mutex<Plant>>) -> History {
             "n{node} answers no client"
         );
     }
-    let History {
-        unsettled,
-        apart,
-        diverged,
-        copies,
-        decisions,
-        shown_unknown,
-        shown_losses,
-        leaks,
-        dead_letters,
-        ..
-    } = end;
-    let journal = Journal::so_far();
-    History {
-        journal,
-        unsettled,
-        apart,
-        diverged,
-        copies,
-        decisions,
-        shown_unknown,
-        shown_losses,
-        leaks,
-        dead_letters,
-        ..plant.lock().history.clone()
-    }
+    History { journal: Journal::so_far(), end, ..plant.lock().history.clone() }
 }
 
 /// Returns the state of each lane of a live member that is not empty.

@@ -122,7 +122,7 @@ impl Judge<'_> {
                 Kind::Job => (WORKERS, &sleepers),
                 Kind::Task => (CREW, &workers),
                 Kind::Up => (QUEUE_GROUP, &queue_workers),
-                Kind::Order { .. } if !history.dead_letters.contains(&id) => (ORDERS, &flawed),
+                Kind::Order { .. } if !history.end.dead_letters.contains(&id) => (ORDERS, &flawed),
                 Kind::Order { is_bad: false } => {
                     self.find(Broken::Condemned, flawed[0], history.message(id, flawed[0]));
                     continue;

@@ -126,10 +126,10 @@ fn the_checker_notices_each_broken_promise() {
             first(it).kind = Kind::Local;
         };
         assert_eq!(broken(&leaks), [Broken::Leaked]);
-        assert_eq!(broken(&|it| it.copies.extend([(1, 1)])), [Broken::NoCopy]);
-        assert_eq!(broken(&|it| it.diverged.push(String::new())), [Broken::Diverged]);
-        assert_eq!(broken(&|it| it.unsettled.push(1)), [Broken::Unsettled]);
-        assert_eq!(broken(&|it| it.leaks.push(1)), [Broken::Accounting]);
+        assert_eq!(broken(&|it| it.end.copies.extend([(1, 1)])), [Broken::NoCopy]);
+        assert_eq!(broken(&|it| it.end.diverged.push(String::new())), [Broken::Diverged]);
+        assert_eq!(broken(&|it| it.end.unsettled.push(1)), [Broken::Unsettled]);
+        assert_eq!(broken(&|it| it.end.leaks.push(1)), [Broken::Accounting]);
     });
 }
 
@@ -145,7 +145,7 @@ fn the_checker_notices_a_job_that_is_lost_or_wrongly_a_dead_letter() {
             history.messages.iter().position(|it| it.kind == Kind::Order { is_bad: false }).expect("a job");
         history.messages[good].delivered.clear();
         assert_eq!(broken(&history), [Broken::Lost]);
-        history.dead_letters.push(good);
+        history.end.dead_letters.push(good);
         assert_eq!(broken(&history), [Broken::Condemned]);
     });
 }

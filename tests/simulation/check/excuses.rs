@@ -490,7 +490,7 @@ impl<'a> Excuses<'a> {
                 && (it.fault == Fault::Pause && is_unaware()
                     || it.fault == Fault::Unplug
                     // A node that starts gets to its connections when it is ready.
-|| it.fault.ends_process())
+                    || it.fault.ends_process())
         };
         let mut outages = self.history.incidents.iter().filter(delays);
         outages

@@ -107,21 +107,23 @@ impl Judge<'_> {
         let history = self.history;
         let mut find = |broken, text| self.findings.push(Finding { broken, device: None, text });
         history
+            .end
             .apart
             .iter()
             .for_each(|(node, member)| find(Broken::Apart, format!("n{node} misses {member}")));
-        history.diverged.iter().for_each(|text| find(Broken::Diverged, text.clone()));
-        for (node, copies) in history.copies.iter().filter(|(_, copies)| **copies < 2) {
+        history.end.diverged.iter().for_each(|text| find(Broken::Diverged, text.clone()));
+        for (node, copies) in history.end.copies.iter().filter(|(_, copies)| **copies < 2) {
             find(Broken::NoCopy, format!("n{node} says session_copies {copies}"));
         }
-        for node in &history.unsettled {
+        for node in &history.end.unsettled {
             find(Broken::Unsettled, format!("n{node} has two starts of one member"));
         }
         history
+            .end
             .leaks
             .iter()
             .for_each(|node| find(Broken::Accounting, format!("n{node} counts memory for backlogs")));
-        for (node, decision, is_in_force) in &history.decisions {
+        for (node, decision, is_in_force) in &history.end.decisions {
             if is_unexcused!(self.tally, Undone, !is_in_force, {
                 DestroyedReplica => self.excuses.is_destroyed(decision.node, decision.at),
             }) {

@@ -162,6 +162,6 @@ fn hides(history: &History, incident: &Incident, holder: HostId, owner: HostId) 
 
 /// Returns whether the node of a fault is a member at the end, or has had a further fault.
 fn is_member_after(history: &History, incident: &Incident) -> bool {
-    history.copies.contains_key(&incident.node)
+    history.end.copies.contains_key(&incident.node)
         || history.incidents.iter().any(|it| it.node == incident.node && it.time.start > incident.time.start)
 }

@@ -98,7 +98,7 @@ impl Judge<'_> {
         });
         let mut texts: Vec<_> = causeless.map(Exit::to_string).collect();
         // A report outlives its node, unless it is destroyed before it has spread.
-        let asked = history.shown_losses.values().map(|(at, _)| *at).min().unwrap_or(0);
+        let asked = history.end.shown_losses.values().map(|(at, _)| *at).min().unwrap_or(0);
         let is_unspread = |loss: &Exit| {
             let end = self.excuses.split_until(loss.at) + 2 * history.notice;
             history.incidents.iter().any(|it| {
@@ -111,7 +111,7 @@ impl Judge<'_> {
         let count = |it: &Exit| if it.is_loss() { it.messages } else { 0 };
         let (logged, unspread): (u64, u64) =
             (reports().map(count).sum(), reports().filter(|it| is_unspread(it)).map(count).sum());
-        let shown: u64 = history.shown_losses.values().map(|(_, shown)| shown).sum();
+        let shown: u64 = history.end.shown_losses.values().map(|(_, shown)| shown).sum();
         if logged > 0
             && is_unexcused!(self.tally, Announced, shown < logged, { UnspreadReport => unspread > 0 && shown + unspread >= logged })
         {
@@ -119,7 +119,7 @@ impl Judge<'_> {
         }
         for notice in reports().filter(|it| !it.is_loss()) {
             let is_named = |node: &String| notice.notice.contains(&format!("/{node}#"));
-            let without = history.shown_unknown.iter().filter(|(_, shown)| {
+            let without = history.end.shown_unknown.iter().filter(|(_, shown)| {
                 is_unexcused!(self.tally, Announced, !shown.iter().any(is_named), { UnspreadReport => is_unspread(notice) })
             });
             texts.extend(without.map(|(node, _)| format!("n{node} does not show {notice}")));
