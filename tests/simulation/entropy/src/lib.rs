@@ -1,5 +1,6 @@
 //! Replaces `getrandom` of the C library in a test program. Hash maps of the standard library, Tokio's `select!` and
-//! the crates `getrandom` and `rand` all take their seeds from there.
+//! the crates `getrandom` and `rand` all take their seeds from there. `ring`, which makes the keys of TLS and QUIC, calls
+//! `syscall` instead, so that is replaced too.
 //!
 //! This is a crate of its own, because all others forbid unsafe code.
 
@@ -41,4 +42,30 @@ pub unsafe extern "C" fn getrandom(buffer: *mut u8, length: usize, _flags: c_uin
         unsafe { buffer.copy_from_nonoverlapping(bytes.as_ptr(), length) };
     }
     length as isize
+}
+
+/// Answers the system call `getrandom` as [`getrandom`] does, and passes all others to the C library.
+///
+/// # Safety
+/// The arguments must be valid for the system call. Linux passes variadic integers like named ones.
+#[cfg(target_os = "linux")]
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn syscall(
+    number: libc::c_long,
+    a: usize,
+    b: usize,
+    c: usize,
+    d: usize,
+    e: usize,
+    f: usize,
+) -> isize {
+    type Syscall = unsafe extern "C" fn(libc::c_long, ...) -> isize;
+    // SAFETY: The caller's arguments go on unchanged, and the C library has this function with this type.
+    unsafe {
+        if number == libc::SYS_getrandom {
+            return getrandom(a as *mut u8, b, c as c_uint);
+        }
+        let next = libc::dlsym(libc::RTLD_NEXT, c"syscall".as_ptr());
+        std::mem::transmute::<*mut libc::c_void, Syscall>(next)(number, a, b, c, d, e, f)
+    }
 }
