@@ -556,13 +556,8 @@ impl Node {
         let older: Vec<IncarnationId> = known.into_iter().filter(|older| **older < newest).cloned().collect();
         let (complete, is_held) =
             (self.can_replace_predecessors(&newest), self.needs_predecessor_elements(&newest, now));
-        // For a while after a restart, other nodes still have answers of the previous incarnation, even if its number
-        // is the higher one.
-        let is_outlived = self.members.get(&newest).is_some_and(MemberRecord::is_live)
-            && self.is_established(&newest, now)
-            && self.is_established(&self.me, now);
-        if older.contains(&self.me) && is_outlived {
-            self.report_conflict(&self.me.clone(), &newest);
+        if older.contains(&self.me) && self.members.get(&newest).is_some_and(MemberRecord::is_live) {
+            self.report_conflict(&self.me.clone(), &newest, now);
         }
         for older in older {
             if older == self.me {
@@ -571,11 +566,9 @@ impl Node {
             // If heartbeats of an incarnation continue beside a later one, another node has the same name.
             let beats = self.members.get(&older).is_some_and(|member| member.alive == Some(true));
             if self.vouches_for(&older, now) || (beats && self.is_established(&newest, now)) {
-                // For a while after a restart, answers of the previous incarnation are still on their way. Or the older
-                // one has just started, with a clock that is behind.
                 let lives = newest == self.me || self.members.get(&newest).is_some_and(MemberRecord::is_live);
-                if lives && self.is_established(&newest, now) && self.is_established(&older, now) {
-                    self.report_conflict(&older, &newest);
+                if lives {
+                    self.report_conflict(&older, &newest, now);
                 }
                 continue;
             }
@@ -692,7 +685,13 @@ impl Node {
         now.saturating_duration_since(since) > 6 * self.config.evidence_window
     }
 
-    fn report_conflict(&mut self, older: &IncarnationId, newer: &IncarnationId) {
+    /// Reports two incarnations that seem to run side by side, once that has lasted. For a while after a restart, other
+    /// nodes still vouch for the previous incarnation, even if a clock has given it the higher number.
+    fn report_conflict(&mut self, older: &IncarnationId, newer: &IncarnationId, now: Instant) {
+        let Some(before) = now.checked_sub(NEW_MEMBER_VERDICT_ROUND_TRIPS * self.round_trip) else { return };
+        if !self.is_established(older, before) || !self.is_established(newer, before) {
+            return;
+        }
         let mut news = false;
         for incarnation_id in [older, newer] {
             if let Some(member) = self.members.get_mut(incarnation_id) {
