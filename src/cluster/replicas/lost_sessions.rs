@@ -56,14 +56,17 @@ pub(super) fn report_skipped_sessions_lost(
 }
 
 /// Reports as lost the persistent sessions of `starts`, incarnations of one node that no disk or replica covers.
-/// Sessions that another node has claimed since are skipped. Returns whether any was reported.
+/// Sessions that another node or a running incarnation has claimed since are skipped. Returns whether any was reported.
 pub(super) fn report_incarnation_sessions_lost(
     context: &ClusterContext,
     sets: &ReplicatedSets,
     starts: &[IncarnationId],
 ) -> bool {
     let mut lost = claims_of(sets, starts);
-    lost.retain(|client, _| sets.session_node(client).is_some_and(|owner| owner == starts[0].name));
+    lost.retain(|client, _| {
+        sets.session_owner(client)
+            .is_some_and(|claim| is_ended_start_of(context, &claim.owner, &starts[0].name))
+    });
     lost.keys().for_each(|client| report_lost_session(context, &starts[0], client));
     !lost.is_empty()
 }
@@ -108,7 +111,7 @@ pub(super) fn notify_owners_of_lost_sessions(
     let mut by_owner = BTreeMap::<IncarnationId, Vec<_>>::new();
     for (client, lost) in claims_of(sets, starts) {
         if let Some(claim) = sets.session_owner(&client)
-            && claim.owner.name != starts[0].name
+            && !is_ended_start_of(context, &claim.owner, &starts[0].name)
             && claim.value.discard_below <= lost
         {
             by_owner.entry(claim.owner).or_default().push((client, lost));
@@ -147,6 +150,11 @@ pub(super) fn report_replaced_sessions_lost(
         );
     }
     !replaced.is_empty()
+}
+
+/// Returns whether `start` is an incarnation of `node` that cannot be asked about its sessions any more.
+fn is_ended_start_of(context: &ClusterContext, start: &IncarnationId, node: &NodeName) -> bool {
+    start.name == *node && *start != context.me() && !context.answers(start)
 }
 
 fn claims_of(sets: &ReplicatedSets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
