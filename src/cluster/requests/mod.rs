@@ -167,6 +167,14 @@ impl InterNodeRequests {
             + 2 * (self.context.round_trip() + request.sink_rows_resend_timeout().unwrap_or_default());
         let mut members = self.members();
         members.retain(|name, _| is_asked(name));
+        // A node that stops has the only readable records until its keeper has taken them over.
+        let stopping = BTreeMap::from_iter(members.iter().filter_map(|(name, start)| {
+            let is_stopping =
+                request.class == RequestClass::History && *start == Err(NoResponseReason::Stopped);
+            let last = self.context.roster().last_start(name).filter(|_| is_stopping)?;
+            self.context.answers(&last).then(|| (name.clone(), Ok(last)))
+        }));
+        members.extend(stopping.clone());
         let permit =
             timeout_at(clock::timer(deadline), self.classes[request.class as usize].asking.acquire()).await;
         let (request, has_permit) = (&request, permit.is_ok());
@@ -176,7 +184,7 @@ impl InterNodeRequests {
             is_slow(network) && self.context.answers(to) && !self.context.is_far(&to.name)
         };
         let turns = &Semaphore::new(members.len().div_ceil(SLOW_NETWORK_MEMBERS_PER_REQUEST));
-        join_all(members.into_iter().map(|(name, start)| async move {
+        let mut responses = join_all(members.into_iter().map(|(name, start)| async move {
             match start {
                 Ok(start) if has_permit && is_paced(&start) => {
                     let turn = turns.acquire().await;
@@ -191,7 +199,11 @@ impl InterNodeRequests {
                 unasked => (name, unasked.and(Err(NoResponseReason::Late))),
             }
         }))
-        .await
+        .await;
+        for (_, response) in responses.iter_mut().filter(|it| it.1.is_err() && stopping.contains_key(&it.0)) {
+            *response = Err(NoResponseReason::Stopped);
+        }
+        responses
     }
 
     /// Returns the members that are down or unreachable.
