@@ -138,7 +138,6 @@ impl EndedOriginForwarder {
         }
         if !names.is_empty() {
             streams.page_out_and_prune_inherited();
-            self.context.activity.note_if(|| streams.unsaved_forwards() > 0);
             streams.pause_behind_inherited_streams(&me, now);
             let (key, value) = streams.inherited_origins_gossip_entry();
             self.transport.announce(&key, value);

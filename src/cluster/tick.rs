@@ -148,6 +148,8 @@ impl TickDriver {
             self.handle_timeout(part, now);
             self.deadlines[at] = self.poll_timeout(part, now);
         }
+        // Jobs expire, page out and prune forwards, and the saver has to write that.
+        self.cluster.context.activity.note_if(|| self.cluster.streams.unsaved_forwards() > 0);
     }
 
     /// Returns the name of a periodic job that has work due soon but is not scheduled, which means a missed wake-up.
