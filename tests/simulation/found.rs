@@ -3,11 +3,13 @@
 use rumormq::config::{Config, TransportChoice};
 use rumormq::emulation::NetworkProfile;
 
+use crate::histories::{self, declare, expect, start_reader};
 use crate::isolation::{isolated, run_if_isolated};
 use crate::journal::Journal;
 use crate::laws::{leave_session, notices, publish, stop};
 use crate::networks::{MINUTE, named};
 use crate::nodes::Nodes;
+use crate::rules::lasting;
 use crate::script::{SOON, Script};
 use crate::search::run_seeds;
 
@@ -93,5 +95,67 @@ fn jobs_from_a_replica_are_only_possibly_lost() {
         publish(script, 1, "t", 5..10);
         script.nodes.world.run(2 * MINUTE);
         assert_eq!(certainties(), [false, true]);
+    });
+}
+
+/// The other nodes vouch for the last start until they have noticed its end.
+#[test]
+#[ignore = "slow"]
+fn a_reboot_behind_a_satellite_is_no_conflict_of_names() {
+    if !run_if_isolated(|seed| {
+        let script = &mut Script::on_network(seed, 3, named("satellite"), 3 * MINUTE);
+        script.nodes.world.run(MINUTE);
+        script.nodes.world.power_off(3);
+        script.nodes.start(3);
+        let has_conflict =
+            |nodes: &mut Nodes| (1..=3).any(|it| nodes.metric(it, "name_conflicts") > Some(0.0));
+        assert!(!script.nodes.run_until(2 * MINUTE, has_conflict));
+    }) {
+        run_seeds(1..=6);
+    }
+}
+
+/// The first start's claim is still known, and only the second start's replica is taken over.
+#[test]
+#[ignore = "slow"]
+fn a_session_that_returns_to_a_node_after_two_quick_restarts_is_not_lost() {
+    if !run_if_isolated(|seed| {
+        Journal::begin();
+        let nodes = Nodes::new(seed, false);
+        nodes.world.network().emulate(named("satellite"));
+        let script = &mut Script::with_nodes(nodes, 3, 3 * MINUTE);
+        script.nodes.world.run(MINUTE);
+        script.connect(3, lasting("c"));
+        script.nodes.world.run(MINUTE / 2);
+        for _ in 0..2 {
+            script.nodes.world.kill(3);
+            script.nodes.start(3);
+            script.awaits("the node is ready", MINUTE, |script| script.nodes.is_ready(3));
+        }
+        script.connect(3, lasting("c"));
+        script.nodes.world.run(2 * MINUTE);
+        assert!(Journal::so_far().reports().all(|it| it.kind != "client"));
+    }) {
+        run_seeds(1..=6);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_reader_gets_the_records_of_a_leaving_node_before_its_slow_keeper_has_them() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |config| declare(config, ""));
+        let keeper = script.keeper_of(2);
+        let other = 4 - keeper;
+        let reader = start_reader(script, other, "reader");
+        script.nodes.world.run(SOON);
+        script.nodes.world.kill(reader.host);
+        histories::publish(script, 2, 0..5);
+        histories::publish(script, other, 5..10);
+        script.nodes.world.disk(keeper).slowness = 1_500;
+        assert!(script.nodes.leave(2, false));
+        script.nodes.world.run(100);
+        let reader = script.connect(other, lasting("reader"));
+        expect(script, &reader, 0..10);
     });
 }
