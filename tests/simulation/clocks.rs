@@ -120,3 +120,33 @@ fn a_downtime_that_no_member_confirms_deletes_and_reorders_nothing() {
         assert_eq!(lost(script, ""), 0);
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_step_of_the_time_drops_no_jobs_that_wait_on_disk() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |config| {
+            config.queue.push(toml::from_str("name = 'q'\nfilter = 't'").expect("a queue"));
+        });
+        laws::publish(script, 1, "t", 0..10_000);
+        script.nodes.world.set_clock(1, MONTH);
+        script.nodes.world.run(60_000);
+        assert_eq!(script.nodes.metric(1, "clock_offset_seconds"), Some(0.0));
+        assert_eq!(lost(script, ""), 0);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_finding_tells_a_clock_that_is_ahead_from_one_that_is_behind() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        script.nodes.world.set_clock(2, HOUR);
+        script.nodes.world.set_clock(3, -2 * HOUR);
+        script.nodes.world.run(SOON);
+        let [finding] = &status(script, 1, "clocks")[..] else { panic!("one finding") };
+        let (ahead, behind) = finding.split_once(", and ").expect("two parts");
+        assert!(ahead.contains("n2@") && ahead.contains("3,600 seconds ahead"), "{finding}");
+        assert!(behind.contains("n3@") && behind.contains("7,200 seconds behind"), "{finding}");
+    });
+}

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use super::JobQueues;
 use super::lending::QUEUE_JOBS_PER_PASS_MAX;
 use super::table::ServedQueue;
-use crate::backlog::{Backlog, BacklogReceiver, LossReason};
+use crate::backlog::{Backlog, BacklogReceiver, ClockSteps, LossReason};
 use crate::backlog::{Retention, RetentionConfigTable};
 use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::shared::NamedBacklogs;
@@ -33,11 +33,11 @@ impl JobQueues {
             });
             jobs.take_back(&queue.share, old);
         }
-        let mut dropped = 0;
+        let (steps, mut dropped) = (blocks.clock.steps(), 0);
         for (share, max_age) in [(&queue.share, max_age), (&queue.dead, Duration::MAX)] {
             while jobs
                 .backlog(share)
-                .is_some_and(|it| it.bytes() > max_bytes || oldest_job_age(it, now) > max_age)
+                .is_some_and(|it| it.bytes() > max_bytes || oldest_job_age(it, &steps, now) > max_age)
             {
                 if dropped == QUEUE_JOBS_PER_PASS_MAX {
                     self.note_jobs_available(share);
@@ -53,11 +53,13 @@ impl JobQueues {
 }
 
 /// Returns the age of the oldest job, or zero if that has to be loaded first.
-fn oldest_job_age(backlog: &Backlog<GroupBacklogEntry>, now: Instant) -> Duration {
+fn oldest_job_age(backlog: &Backlog<GroupBacklogEntry>, steps: &ClockSteps, now: Instant) -> Duration {
     let Some(first) = backlog.loaded_from(0).next() else { return Duration::ZERO };
     // A job restored from disk has lost its arrival time. It is at least as old as the paged-out jobs behind it, so use
     // their time.
-    let next =
-        backlog.runs().next().map(|run| InstantWallConverter::read().to_past_instant(run.times().oldest_ms));
+    let next = backlog.runs().next().map(|run| {
+        let queued_ms = run.times().oldest_ms.saturating_add(steps.skipped_ms_since_queued(run));
+        InstantWallConverter::read().to_past_instant(queued_ms)
+    });
     now.saturating_duration_since(first.message.taken_at.into_iter().chain(next).min().unwrap_or(now))
 }

@@ -50,16 +50,19 @@ impl HealthFindings<'_> {
     }
 
     pub(super) fn add_clock_findings(&mut self) {
-        let Some((_, nodes)) = self.sum(|it| it.wrong_clock_ms.is_some().into()) else { return };
-        let worst =
-            self.reports().filter_map(|it| it.wrong_clock_ms).max_by_key(|it| it.unsigned_abs()).unwrap_or(0);
-        let (time, side) = (
-            super::format_count_with_noun(worst.unsigned_abs() / 1000, "second"),
-            if worst < 0 { "behind" } else { "ahead of" },
-        );
-        let text = format!(
-            "In the last ten minutes, the clock of {nodes} was up to {time} {side} the cluster's time."
-        );
+        let describe = |(sign, side): (i64, &str)| {
+            let off_ms = |it: &NodeReport| {
+                it.wrong_clock_ms.filter(|ms| ms.signum() == sign).map_or(0, i64::unsigned_abs)
+            };
+            let (_, nodes) = self.sum(off_ms)?;
+            let time = super::format_count_with_noun(self.reports().map(off_ms).max()? / 1000, "second");
+            Some(format!("the clock of {nodes} was up to {time} {side}"))
+        };
+        let sides = Vec::from_iter([(1, "ahead of"), (-1, "behind")].into_iter().filter_map(describe));
+        if sides.is_empty() {
+            return;
+        }
+        let text = format!("In the last ten minutes, {} the cluster's time.", sides.join(", and "));
         self.add(false, guide::CLOCK, text, "Messages and sessions go by the cluster's time. Certificates do not: check NTP on all machines. If all clocks are right, restart all nodes together with --trust-clock.");
     }
 
