@@ -35,8 +35,8 @@ pub struct History {
     pub calm: Option<Calm>,
     /// When the operator has copied the data directories.
     pub snapshots_taken: Millis,
-    /// Whether the backup of that time was imported.
-    pub has_import: bool,
+    /// When the operator has imported the backup from before the first fault.
+    pub imports: Vec<Millis>,
     pub journal: Journal,
     pub connections: Vec<Connection>,
     /// The times at which the box of a device has reached a node of the hub.

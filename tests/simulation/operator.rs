@@ -384,7 +384,8 @@ impl Operator {
                     && self.nodes.ask(node, |_| ()).is_some()
                 {
                     println!("decision: {} n{node} {change:?}", Seconds(self.now()));
-                    self.plant.lock().history.has_import |= change == Change::Import;
+                    let imported = (change == Change::Import).then(|| self.now());
+                    self.plant.lock().history.imports.extend(imported);
                     self.decisions.make(change, &mut self.nodes, node);
                 }
             }

@@ -76,7 +76,7 @@ impl<'a> Exits<'a> {
             let mut connections = members.iter().flat_map(|it| self.history.connections_of(*it));
             connections.any(|(_, it)| {
                 it.node == exit.node
-                    && matches!(it.ended, Some((at, End::Goodbye)) if (at..at + 10_000).contains(&exit.at))
+                    && matches!(it.ended, Some((at, End::Goodbye)) if (at..self.history.runs_again(it.node, at) + 10_000).contains(&exit.at))
             })
         })
     }
@@ -283,7 +283,7 @@ impl Judge<'_> {
         let is_named =
             reports.any(|it| (last..next).contains(&it.at) && history.is_receiver(device, &it.receiver));
         is_named && self.excuses.may_forget(device, &(last..sent + 1))
-            || history.has_import && self.excuses.is_reported_session(device, &(last..sent + 1))
+            || !history.imports.is_empty() && self.excuses.is_reported_session(device, &(last..sent + 1))
     }
 
     /// Returns whether a message was for a session that ends with its connection, and has not ended with that. The

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::excuses::{Excuses, MERGE};
-use super::reach::{is_apart, overlap};
+use super::reach::{is_apart, overlap, starts_empty};
 use crate::history::{DeviceId, History, Kind, MessageId};
 use crate::nodes::name_of;
 use crate::operator::Fault;
@@ -80,6 +80,8 @@ impl Excuses<'_> {
             let names = history.journal.names_of(&history.payload(id)).iter();
             places.extend(names.map(|(at, (origin, _))| (*at, history.journal.origins[origin])));
         }
+        // A job that no worker takes stays on its node for good.
+        let is_dead_letter = message.kind == Kind::Order { is_bad: true };
         self.destructions.iter().any(|it| {
             let mut places = places.iter().filter(|(at, _)| it.changes.contains(at));
             // Without a replica, the node has only what has waited on it.
@@ -87,7 +89,7 @@ impl Excuses<'_> {
                 && places.any(|(at, node)| {
                     it.sessions.contains(&device) || it.may_have_state_of(history, *node, *at)
                 })
-                && !self.had_chance(id, device, history.troubled_since(it.at))
+                && (is_dead_letter || !self.had_chance(id, device, history.troubled_since(it.at)))
         })
     }
 
@@ -120,6 +122,18 @@ impl Excuses<'_> {
             });
             let since = if is_old_disk { history.snapshots_taken } else { history.troubled_since(it.at) };
             overlap(&(since..it.changes.end.max(it.at + history.notice)), changed)
+        })
+    }
+
+    /// Returns whether all nodes have lost their state after this time, before any could get it back from another one.
+    pub fn is_all_lost_after(&self, at: Millis) -> bool {
+        let emptied =
+            || self.history.incidents.iter().filter(|it| starts_empty(it) && it.fault != Fault::Add);
+        emptied().filter(|last| last.time.start >= at).any(|last| {
+            last.others.iter().all(|node| {
+                let mut own = emptied().filter(|it| it.node == *node && it.time.start <= last.time.start);
+                own.any(|it| last.time.start < self.split_until(it.time.end))
+            })
         })
     }
 

@@ -36,6 +36,7 @@ impl Judge<'_> {
                     let changed = history.option_changes.get(&device).copied().unwrap_or(0);
                     if is_unexcused!(self.tally, Subscription, is_subscribed == arrivals.is_empty(), {
                         DestroyedReplica => self.excuses.may_revert(device, &(changed..changed + 1)),
+                        Imported => history.imports.iter().any(|at| (changed..sent).contains(at) && self.excuses.is_reported_session(device, &(changed..*at))),
                     }) {
                         self.find(Broken::Subscription, device, text());
                     }
@@ -67,7 +68,7 @@ impl Judge<'_> {
             let is_reordered = !is_repeated
                 && overtaken != id
                 && is_unexcused!(self.tally, Reordered, first < overtaken_at, {
-                    OlderReplica => excuses.is_on_older_replica(device, first),
+                    OlderReplica => [first, history.messages[overtaken].sent[0].0].into_iter().any(|at| excuses.is_on_older_replica(device, at)),
                     DestroyedReplica => is_reverted(),
                     Damage => excuses.may_damage(&waited),
                     OtherConnection if message.kind == Kind::Up => self.have_crossed_to_different_nodes(overtaken, id),
@@ -177,7 +178,11 @@ impl Judge<'_> {
             let mut visits = history.connections.iter().filter(|it| it.device == device);
             let is_online = visits.any(|it| {
                 let end = it.ended.map_or(Millis::MAX, |(at, end)| {
-                    if end == End::Goodbye { at + history.notice } else { at + WILL_MAX }
+                    if end == End::Goodbye {
+                        at + history.notice
+                    } else {
+                        history.runs_again(it.node, at) + WILL_MAX
+                    }
                 });
                 overlap(&(it.asked..end), &time)
             });

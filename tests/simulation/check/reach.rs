@@ -40,6 +40,14 @@ impl History {
             ..incident.time.end + self.notice + if incident.is_relay { LINKED_WITHIN } else { 0 }
     }
 
+    /// Returns the end of the pause or the broken cable that a node has at this time, or else this time.
+    pub(super) fn runs_again(&self, node: HostId, at: Millis) -> Millis {
+        let own = self.incidents.iter().filter(|it| it.node == node && it.time.contains(&at));
+        own.filter(|it| matches!(it.fault, Fault::Pause | Fault::Unplug))
+            .map(|it| it.time.end)
+            .fold(at, Millis::max)
+    }
+
     /// Returns the faults that last in this time.
     pub(super) fn faults_in(&self, time: Range<Millis>) -> impl Iterator<Item = &Incident> + Clone {
         self.incidents.iter().filter(move |it| overlap(&self.lasting(it), &time))

@@ -57,21 +57,23 @@ impl Judge<'_> {
     }
 
     /// Judges the gaps. No record of a scenario is old enough to end, so unless the budgets are tight,
-    /// each gap has to be that of a reported loss. A reader that comes afterwards has to be told of a gap if a record is missing.
+    /// each gap has to be that of a missing record or a reported loss. A reader that comes afterwards has to be told of a gap if a record is missing.
     pub(super) fn gaps(&mut self) {
         let history = self.history;
+        let first_missing = |reader: DeviceId| {
+            history.messages.iter().position(|it| {
+                it.kind == Kind::Record
+                    && it.acknowledged.is_some()
+                    && history.arrivals(it, reader).is_empty()
+            })
+        };
         for reader in history
             .devices_with(Habit::Reader(Reader::Late))
             .into_iter()
             .filter(|_| history.room != Room::Tight)
         {
-            let is_missing = |it: &Message| {
-                it.kind == Kind::Record
-                    && it.acknowledged.is_some()
-                    && history.arrivals(it, reader).is_empty()
-            };
             let is_told = history.gaps.iter().any(|(_, on, _)| history.connections[*on].device == reader);
-            if let Some(id) = history.messages.iter().position(is_missing).filter(|_| !is_told) {
+            if let Some(id) = first_missing(reader).filter(|_| !is_told) {
                 self.find(Broken::Gap, reader, format!("no gap tells of {}", history.message(id, reader)));
             }
         }
@@ -85,6 +87,7 @@ impl Judge<'_> {
             .gaps
             .iter()
             .filter(|(at, _, is_possible)| history.room != Room::Tight && !is_reported(*at, *is_possible))
+            .filter(|(_, on, _)| first_missing(history.connections[*on].device).is_none())
         {
             let text = format!("at {} on {}", Seconds(at), history.connection(on));
             self.find(Broken::Gap, history.connections[on].device, text);
@@ -130,7 +133,7 @@ fn was_unreachable(history: &History, record: &Message, reader: DeviceId, time: 
         });
         // The history does not say which node has taken the records over.
         let holders: Vec<HostId> = match is_handed_over {
-            true => incident.others.iter().copied().chain([incident.node]).collect(),
+            true => incident.others.iter().copied().chain([incident.node]).filter(|it| *it > 0).collect(),
             false => recorders.iter().copied().collect(),
         };
         let mut owners = owners.iter().filter(|(_, owned)| overlap(owned, &both));

@@ -3,7 +3,7 @@
 use super::tally::is_unexcused;
 use super::{Broken, Finding, Judge};
 use crate::boxes::BALANCER;
-use crate::device::Habit;
+use crate::device::{Habit, ROW_READER};
 use crate::history::{Incident, Kind};
 use crate::journal::Exit;
 use crate::nodes::name_of;
@@ -40,6 +40,7 @@ impl Judge<'_> {
                         .flat_map(|it| history.arrivals(message, it))
                         .min()
                         .map(|at| vec![at]),
+                    "sink" => history.arrivals(message, ROW_READER).first().map(|at| vec![*at]),
                     _ => message.delivered.first().map(|(at, _)| vec![*at]),
                 };
                 let (excuses, sent) = (&self.excuses, message.sent[0].0);
@@ -48,7 +49,7 @@ impl Judge<'_> {
                 if is_unexcused!(self.tally, FalseAlarm, arrivals.is_some(), {
                     OlderReplica => device.is_some_and(|it| excuses.is_on_older_replica(it, loss.at) || excuses.is_on_older_replica(it, sent)),
                     DestroyedReplica => device.is_some_and(|it| excuses.may_revert(it, &(sent..loss.at + 1))),
-                    Imported => history.has_import && (sent..loss.at).contains(&history.snapshots_taken),
+                    Imported => !history.imports.is_empty() && (sent..loss.at).contains(&history.snapshots_taken),
                     OldDirectory => excuses.may_be_restored(&(sent..loss.at)),
                 }) {
                     self.find(
@@ -109,18 +110,25 @@ impl Judge<'_> {
         };
         let reports = || history.journal.reports().filter(|it| it.at < asked && it.node < BALANCER);
         let count = |it: &Exit| if it.is_loss() { it.messages } else { 0 };
-        let (logged, unspread): (u64, u64) =
-            (reports().map(count).sum(), reports().filter(|it| is_unspread(it)).map(count).sum());
+        let is_wiped = |it: &Exit| self.excuses.is_all_lost_after(it.at);
+        let sum = |is_counted: &dyn Fn(&Exit) -> bool| reports().filter(|it| is_counted(it)).map(count).sum();
+        let (logged, unspread, wiped): (u64, u64, u64) = (sum(&|_| true), sum(&is_unspread), sum(&is_wiped));
         let shown: u64 = history.end.shown_losses.values().map(|(_, shown)| shown).sum();
         if logged > 0
-            && is_unexcused!(self.tally, Announced, shown < logged, { UnspreadReport => unspread > 0 && shown + unspread >= logged })
+            && is_unexcused!(self.tally, Announced, shown < logged, {
+                UnspreadReport => unspread > 0 && shown + unspread >= logged,
+                AllStateLost => wiped > 0 && shown + sum(&|it| is_wiped(it) || is_unspread(it)) >= logged,
+            })
         {
             texts.push(format!("the nodes show {shown} of {logged} losses"));
         }
         for notice in reports().filter(|it| !it.is_loss()) {
             let is_named = |node: &String| notice.notice.contains(&format!("/{node}#"));
             let without = history.end.shown_unknown.iter().filter(|(_, shown)| {
-                is_unexcused!(self.tally, Announced, !shown.iter().any(is_named), { UnspreadReport => is_unspread(notice) })
+                is_unexcused!(self.tally, Announced, !shown.iter().any(is_named), {
+                    UnspreadReport => is_unspread(notice),
+                    AllStateLost => is_wiped(notice),
+                })
             });
             texts.extend(without.map(|(node, _)| format!("n{node} does not show {notice}")));
         }

@@ -7,6 +7,7 @@ use super::reach::is_apart;
 use super::tally::is_unexcused;
 use super::{Broken, Judge};
 use crate::history::{Connection, ConnectionId, DeviceId, End, Incident, Kind, Seconds};
+use crate::operator::Fault;
 use crate::world::Millis;
 
 /// The longest time until a node notices that a connection has ended, and publishes its will.
@@ -64,7 +65,9 @@ impl Judge<'_> {
                 earlier.and_then(|it| it.ended).filter(|(_, end)| *end != End::Goodbye).map(|(at, _)| at);
             let heals =
                 |it: &Incident| is_apart(it) && (it.time.end..history.lasting(it).end).contains(&ended);
-            left.is_some_and(|at| history.faults_in(at..asked + 1).any(heals))
+            let is_unaware =
+                || ended < asked + history.notice && excuses.may_miss_session(device, node, &(asked..ended));
+            left.is_some_and(|at| history.faults_in(at..asked + 1).any(heals) || is_unaware())
         };
         // A CONNECT that the device has given up counts as the newest when its node gets to it.
         let is_overtaken = || {
@@ -110,8 +113,17 @@ impl Judge<'_> {
             |at: Millis| history.faults_in(at..at + history.notice).any(|it| history.isolates(it, node));
         let mut outages = history.incidents.iter().filter(|it| it.node == node && it.fault.ends_process());
         let returned = outages.find(|it| it.time.contains(&ended)).map(|it| it.time.end);
+        // The node may have written its will, and crashed before its keeper knew.
+        let is_before_crash = || {
+            history.incidents.iter().any(|it| {
+                it.node == node
+                    && matches!(it.fault, Fault::Kill | Fault::PowerOff)
+                    && (ended..ended + history.notice).contains(&it.time.start)
+                    && it.time.end > it.time.start + TAKEOVER
+            })
+        };
         is_unexcused!(self.tally, SecondWill, times.len() > 1, {
-            SecondWill => is_on_both_sides(ended) || is_on_both_sides(first) || returned.is_some_and(is_on_both_sides),
+            SecondWill => is_on_both_sides(ended) || is_on_both_sides(first) || returned.is_some_and(is_on_both_sides) || is_before_crash(),
             OlderReplica => excuses.is_on_older_replica(0, first),
             DestroyedReplica => [0, connection.device].into_iter().any(|it| excuses.may_revert(it, &time)),
             OldDirectory => excuses.is_in_old_directory(connection.asked, first),
@@ -209,6 +221,7 @@ impl Judge<'_> {
                 ReportedWithNode => origins().any(|it| self.excuses.is_destroyed(it, acknowledged))
                     && self.excuses.is_reported_with_node(id, device),
                 LateArrival => value.is_some_and(is_late),
+                AllStateLost => self.excuses.is_all_lost_after(sent),
             }) {
                 let text = format!("n{node} has {value:?} for {}", history.message(id, device));
                 self.find(Broken::Retained, device, text);

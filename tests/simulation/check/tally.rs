@@ -36,8 +36,9 @@ excuses! {
     Evicted: [69, 64], "reference/histories", "Records are deleted early when";
     OlderReplica: [74, 46], "reference/delivery", "It finds an older replica, or none.";
     DestroyedReplica: [41, 31], "reference/delivery", "A machine is lost while its keeper crashes or is unreachable.";
+    AllStateLost: [6, 6], "reference/delivery", "They begin a new cluster, and none of them can report that.";
     OldDirectory: [10, 10], "reference/delivery", "A node starts from an old copy of its data directory.";
-    Imported: [5, 6], "reference/operations", "Clients may get messages again that were delivered after the export.";
+    Imported: [9, 6], "reference/operations", "Clients may get messages again that were delivered after the export.";
     Damage: [22, 8], "reference/backlogs", "Wills and messages may then arrive twice";
     Resent: [6, 4], "reference/delivery", "The publisher resends a message that another node may already have.";
     SharedAgain: [81, 44], "reference/delivery", "The message is sent to a member again.";
