@@ -153,6 +153,7 @@ impl Judge<'_> {
             SessionEnded if history.devices[device] == Habit::Transient => !self.has_clean_session(id, device),
             ReportedUnjoined if !is_reader => self.exits.is_lost_unjoined(message),
             ReportedWithNode => self.is_destroyed(id, device),
+            AllStateLost => self.excuses.is_all_lost_after(message.sent[0].0),
             Expired if message.expiry_secs.is_some() => self.may_expire(id, device),
             Replaced if self.latest_only_topic(message, device).is_some() => self.is_replaced(id, device),
             Evicted if is_reader && history.room == Room::Tight => self.may_be_evicted(id, device),

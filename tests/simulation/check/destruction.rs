@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::excuses::{Excuses, MERGE};
 use super::reach::{is_apart, overlap, starts_empty};
+use crate::device::Habit;
 use crate::history::{DeviceId, History, Kind, MessageId};
 use crate::nodes::name_of;
 use crate::operator::Fault;
@@ -69,6 +70,14 @@ impl Excuses<'_> {
         all.any(|it| it.may_have_state_of(self.history, node, changed) && !has_spread(it))
     }
 
+    /// Returns whether a node has lost its disk before a change of this time could reach another node.
+    pub fn is_wiped_before_spread(&self, node: HostId, changed: Millis) -> bool {
+        let history = self.history;
+        let unspread = changed..self.split_until(changed).max(changed + history.notice);
+        let mut wipes = history.incidents.iter().filter(|it| it.node == node && it.fault == Fault::LoseDisk);
+        self.is_split(&(changed..changed + 1)) && wipes.any(|it| unspread.contains(&it.time.start))
+    }
+
     /// Returns whether a message for a device may have been destroyed on a node, and that node's loss is reported.
     pub fn is_reported_with_node(&self, id: MessageId, device: DeviceId) -> bool {
         let (history, message) = (self.history, &self.history.messages[id]);
@@ -80,8 +89,9 @@ impl Excuses<'_> {
             let names = history.journal.names_of(&history.payload(id)).iter();
             places.extend(names.map(|(at, (origin, _))| (*at, history.journal.origins[origin])));
         }
-        // A job that no worker takes stays on its node for good.
-        let is_dead_letter = message.kind == Kind::Order { is_bad: true };
+        // A dead letter stays on its node for good. An edge's job waits on its node while later ones pass through others.
+        let is_overtaken_rightly = message.kind == Kind::Order { is_bad: true }
+            || message.kind == Kind::Up && history.devices[device] == Habit::QueueWorker;
         self.destructions.iter().any(|it| {
             let mut places = places.iter().filter(|(at, _)| it.changes.contains(at));
             // Without a replica, the node has only what has waited on it.
@@ -89,7 +99,7 @@ impl Excuses<'_> {
                 && places.any(|(at, node)| {
                     it.sessions.contains(&device) || it.may_have_state_of(history, *node, *at)
                 })
-                && (is_dead_letter || !self.had_chance(id, device, history.troubled_since(it.at)))
+                && (is_overtaken_rightly || !self.had_chance(id, device, history.troubled_since(it.at)))
         })
     }
 

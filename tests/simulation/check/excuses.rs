@@ -249,6 +249,13 @@ impl<'a> Excuses<'a> {
             && self.history.incidents.iter().any(|it| it.fault == Fault::OldDisk)
     }
 
+    /// Returns whether a message was in the backup, and an import has brought it back before it has arrived again.
+    pub fn is_imported_again(&self, sent: Millis, first: Millis, again: Millis) -> bool {
+        let history = self.history;
+        (sent..first + history.notice).contains(&history.snapshots_taken)
+            && history.imports.iter().any(|at| *at < again && self.has_destruction(&(0..*at)))
+    }
+
     /// Returns whether there is a reason to announce a loss of this kind.
     pub fn may_announce(&self, loss: &Exit) -> bool {
         let (history, before) = (self.history, 0..loss.at + 1);

@@ -58,6 +58,7 @@ impl Judge<'_> {
             let is_doubled = message.qos != QoS::AtLeastOnce
                 && is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                     Resent => is_resent_after_fault(),
+                    Imported => excuses.is_imported_again(sent, first, arrivals.get(1).copied().unwrap_or(Millis::MAX)),
                     OlderReplica => excuses.is_on_older_replica(device, first),
                     DestroyedReplica => is_reverted(),
                     OldDirectory => excuses.is_in_old_directory(sent, first),
@@ -147,6 +148,7 @@ impl Judge<'_> {
             };
             if is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                 Resent => message.sent.len() > 1,
+                Imported => excuses.is_imported_again(sent, first, arrivals.get(1).map_or(Millis::MAX, |it| it.0)),
                 SharedAgain => history.devices_with(Habit::Sleeping).into_iter().any(is_interrupted) || excuses.is_taken_over_alive(origin, &waited),
                 OlderReplica => members().any(|it| excuses.is_on_older_replica(it, first)),
                 DestroyedReplica => excuses.may_revert_node(origin, &waited),

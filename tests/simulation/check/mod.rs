@@ -125,7 +125,7 @@ impl Judge<'_> {
             .for_each(|node| find(Broken::Accounting, format!("n{node} counts memory for backlogs")));
         for (node, decision, is_in_force) in &history.end.decisions {
             if is_unexcused!(self.tally, Undone, !is_in_force, {
-                DestroyedReplica => self.excuses.is_destroyed(decision.node, decision.at),
+                DestroyedReplica => self.excuses.is_destroyed(decision.node, decision.at) || self.excuses.is_wiped_before_spread(decision.node, decision.at),
             }) {
                 find(Broken::Undone, format!("n{node} lacks {decision:?}"));
             }

@@ -27,7 +27,12 @@ impl Judge<'_> {
                 let arrivals: Option<Vec<Millis>> = match &*loss.kind {
                     "client" => devices
                         .find(|it| {
-                            history.client_id(*it) == loss.receiver && history.devices[*it] != Habit::Twin
+                            // A device that reads all topics gets a row twice, before the sink and from it.
+                            let has_two_copies =
+                                message.kind == Kind::Row && history.devices[*it] == Habit::Forgotten;
+                            history.client_id(*it) == loss.receiver
+                                && history.devices[*it] != Habit::Twin
+                                && !has_two_copies
                         })
                         .and_then(|it| Some(vec![*history.arrivals(message, it).first()?])),
                     "node" => devices

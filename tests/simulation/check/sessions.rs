@@ -80,6 +80,7 @@ impl Judge<'_> {
             FullDisk => excuses.is_full(node, &(ended..ended + 1)),
             WillInPartition => has_will() || has_earlier_will(),
             LateArrival => is_overtaken(),
+            NoCommonTime => excuses.is_skewed(&(asked..asked + 1)),
         })
     }
 
