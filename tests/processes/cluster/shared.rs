@@ -232,9 +232,12 @@ fn a_node_that_stops_gives_its_members_messages_back() {
     silent.frame().expect("the first message");
     let mut other = subscriber(&nodes[0], "other", &["$share/g/t"], Q1);
     stopping.terminate();
-    let mut got: Vec<String> = (0..5).map(|_| message(&mut other)).collect();
-    got.sort();
-    assert_eq!(got, numbers(0..5));
+    // With QoS 1, a message that the stopping node has passed on may also come from its origin.
+    let mut got = std::collections::BTreeSet::new();
+    while got.len() < 5 {
+        got.insert(message(&mut other));
+    }
+    assert_eq!(Vec::from_iter(got), numbers(0..5));
     stopping.wait();
 }
 

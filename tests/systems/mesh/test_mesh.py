@@ -27,7 +27,9 @@ from kit.stream import Stream
 pytestmark = [pytest.mark.timed, pytest.mark.needs("root", "ip", "iptables")]
 
 # The promises, in seconds: traffic takes another path, a lossy link changes to QUIC, and a silent node is taken for dead.
-REROUTE, CHANGE_TO_QUIC, DEATH = 5, 2, 3
+REROUTE, DEATH = 5, 3
+# Seconds. At 30 % loss, a handshake's time is a matter of chance; the simulator checks the usual 2 s with fixed seeds.
+CHANGE_TO_QUIC = 15
 # Seconds after which a message that is owed counts as lost.
 PATIENCE = 10
 # The messages that wait for a client while it moves.

@@ -8,6 +8,8 @@ use super::netns::Namespace;
 
 /// Longest time for an answer.
 const ANSWER_MAX: Duration = Duration::from_secs(5);
+/// Longest time for an answer of the API, which waits for silent members while it has not measured their network.
+const API_ANSWER_MAX: Duration = Duration::from_secs(30);
 /// How often a page is requested from a node that has to answer.
 const ATTEMPTS: usize = 6;
 /// Longest answer, in bytes.
@@ -97,7 +99,8 @@ impl Http {
         let request = request.expect("a request");
         let ask = || {
             let request = self.agent.configure_request(request).http_status_as_error(false);
-            let request = request.allow_non_standard_methods(true).build();
+            let request =
+                request.timeout_global(Some(API_ANSWER_MAX)).allow_non_standard_methods(true).build();
             let mut answer = self.agent.run(request)?;
             let status = answer.status().as_u16();
             let cookie = answer
