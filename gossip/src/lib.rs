@@ -1,6 +1,4 @@
-//! Replicated sets without a master. Every node keeps a full copy of every set. The network may lose, repeat or reorder
-//! messages; nodes that can reach each other still end with equal copies. This crate does not know what the sets are
-//! used for.
+#![doc = include_str!("../README.md")]
 //!
 //! # Why nodes must converge
 //!
@@ -131,6 +129,7 @@
 //! | `probe` | the failure detector: decides which members are alive, without a socket or a clock |
 //! | [`seal`] | encrypts datagrams, and refuses replayed ones |
 //! | [`chitchat`] | the membership's task: runs the detector on a socket, and spreads members and their keys |
+//! | `shared_set` | [`SharedSet`]: a small driver of a node and a membership, over UDP |
 //!
 //! Tests: `lane/tests.rs` (intervals), `registers/tests.rs` (winners), `probe/tests.rs` (verdicts), `chitchat/tests.rs`
 //! (membership), and in `tests/gossip`: `laws.rs` and `orswot.rs` (the CRDT), `node` (scripts of single situations),
@@ -162,6 +161,7 @@ pub mod probe;
 mod registers;
 pub mod seal;
 mod set;
+mod shared_set;
 mod stamp;
 
 pub use chitchat::Sizes;
@@ -184,6 +184,7 @@ pub use node::{
 };
 pub use registers::{Orphans, Winner};
 pub use set::{Diverged, Gap, ReplicatedSet};
+pub use shared_set::{ElementTooLong, JoinError, SharedSet, SharedSetConfig};
 pub use stamp::Stamp;
 
 /// Another name for [`IncarnationId`], from the CRDT literature.

@@ -7,4 +7,5 @@ mod node;
 mod orswot;
 mod random;
 mod scale;
+mod shared_set;
 mod simulation;
