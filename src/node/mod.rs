@@ -41,6 +41,7 @@ use rumormq_gossip::{IncarnationId, LaneLimits, NodeName};
 use tokio::task::JoinHandle;
 
 use crate::access::AccessControl;
+use crate::admin::view::{InvitationRequest, NewInvitationView};
 use crate::admin::{Guard, HttpServer, NodeView, RunningHttpServer};
 use crate::backlog::BlockStore;
 use crate::bridge::{BridgeSetupError, Bridges};
@@ -550,6 +551,14 @@ impl Node {
     /// ```
     pub async fn subscribe(&self, filter: &str) -> Result<Subscription, SubscribeError> {
         Subscription::open(&self.broker, filter).await
+    }
+
+    /// Makes an invitation, like `rumormq invite`. Write its text to the `invite_file` of the node that is to join.
+    ///
+    /// # Errors
+    /// The reason why there is none. Only a node that was started with `new_cluster` or `invite_file`, or with a cookie, invites.
+    pub async fn invite(&self, request: InvitationRequest) -> Result<NewInvitationView, String> {
+        self.view.inspection().expect("a real node has an inspection").invite(request).await
     }
 
     /// Stops the node: tells the other nodes and the clients, and ends all tasks.
