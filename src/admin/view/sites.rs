@@ -13,7 +13,7 @@ pub struct SitesView {
     pub copies_across: bool,
     /// The other sites, by name.
     pub sites: Vec<SiteView>,
-    /// The nodes of the own site that are more than 20 ms away. A site of their own would suit them.
+    /// The nodes of the own site that are more than 20 ms away, while others are nearer. A site of their own would suit them.
     pub distant: Vec<String>,
     /// The nodes of the own site whose numbers are not in the sums.
     #[serde(default)]

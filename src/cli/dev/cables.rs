@@ -18,7 +18,7 @@ use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-use super::lines::WanLinkQuality;
+use super::lines::{WanDatagrams, WanLinkQuality};
 use super::network::{CableDatagram, EmulatedNetwork, StreamDirection};
 use super::owner;
 use super::shape::CableLayout;
@@ -81,7 +81,7 @@ impl DevClusterLinkProxy {
         let absent = UnorderedNodePairs(shape.absent_cables(plugs.len() as u16).collect());
         let (cut, network) = (watch::Sender::new(absent.clone()), Arc::new(EmulatedNetwork::new(profile)?));
         let mut carriers = JoinSet::new();
-        spawn_in(&mut carriers, deliver_emulated_datagrams(plugs.clone(), network.clone()));
+        spawn_in(&mut carriers, deliver_emulated_datagrams(plugs.clone(), network.clone(), lines.clone()));
         for (to, listener) in (0..).zip(listeners) {
             spawn_in(&mut carriers, proxy_datagrams(plugs.clone(), to, cut.subscribe(), network.clone()));
             spawn_in(
@@ -130,7 +130,7 @@ impl DevClusterLinkProxy {
 
     /// Repairs all cables of the network's shape, and gives them the usual loss of the network.
     pub(super) fn repair(&self) {
-        self.network.set_loss(self.network.profile.loss_percent);
+        self.network.set_loss(self.network.profile().loss_percent);
         self.cut.send_replace(self.absent.clone());
     }
 }
@@ -178,10 +178,24 @@ async fn proxy_datagrams(
     }
 }
 
-/// Drives the network, and gives the nodes the datagrams that have crossed it.
-async fn deliver_emulated_datagrams(plugs: Arc<[NodeProxyEndpoint]>, network: Arc<EmulatedNetwork>) {
+/// Drives the network, and gives the nodes the datagrams that have crossed it, and any WAN link after it.
+async fn deliver_emulated_datagrams(
+    plugs: Arc<[NodeProxyEndpoint]>,
+    network: Arc<EmulatedNetwork>,
+    lines: Arc<WanLinkQuality>,
+) {
+    let mut between_sites = WanDatagrams::default();
     loop {
-        let CableDatagram { from, to, bytes } = network.drive().await;
+        let CableDatagram { from, to, bytes } = tokio::select! {
+            datagram = network.drive() => match datagram.from.map(|from| (lines.site_of(from), lines.site_of(datagram.to))) {
+                Some(sites) if sites.0 != sites.1 => {
+                    between_sites.send(&lines, sites, datagram);
+                    continue;
+                }
+                _ => datagram,
+            },
+            datagram = between_sites.next_arrival() => datagram,
+        };
         let _ = plugs[usize::from(from.unwrap_or(to))].udp.send_to(&bytes, plugs[usize::from(to)].node).await;
     }
 }

@@ -4,14 +4,15 @@ use std::io::{self, IsTerminal};
 
 use tokio::sync::mpsc;
 
+use crate::emulation::NetworkProfile;
 use crate::text_file::{TextFileKind, TextLines};
 
 /// The help text for these commands.
-pub(super) const DEV_CONSOLE_HELP: &str = "cut N disconnects node N from all others, cut N M disconnects two nodes from each other; lose PERCENT drops packets; heal repairs all links; \
+pub(super) const DEV_CONSOLE_HELP: &str = "cut N disconnects node N from all others, cut N M disconnects two nodes from each other; lose PERCENT drops packets; network NAME changes the network; heal repairs all links; \
      kill N stops a node like a power failure, start N starts it again; for the WAN link between sites: cut line disconnects it, slow MS sets its round trip, thin KBITS limits its rate";
 
 /// A command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum DevConsoleCommand {
     /// Cuts a node, given by its index, off from all others.
     CutOff(u16),
@@ -25,6 +26,8 @@ pub(super) enum DevConsoleCommand {
     Thin(u16),
     /// Drops this percentage of the packets on all cables.
     Lose(u8),
+    /// Changes the network of all cables.
+    Network(NetworkProfile),
     /// Repairs all cables.
     Heal,
     /// Kills the process of a node.
@@ -57,6 +60,14 @@ impl DevConsoleCommand {
                 Ok(percent @ 0..=100) => Ok(DevConsoleCommand::Lose(percent)),
                 _ => Err(format!("{share} is not a percentage from 0 to 100")),
             }),
+            ["network", name] => {
+                Some(NetworkProfile::named(name).map(DevConsoleCommand::Network).ok_or_else(|| {
+                    format!(
+                        "there is no network {name}: they are {}",
+                        Vec::from_iter(NetworkProfile::names()).join(", ")
+                    )
+                }))
+            }
             ["heal"] => Some(Ok(DevConsoleCommand::Heal)),
             ["kill", node] => Some(index(node).map(DevConsoleCommand::Kill)),
             ["start", node] => Some(index(node).map(DevConsoleCommand::Start)),
@@ -104,6 +115,7 @@ mod tests {
             ("kill 4", "1 to 3"),
             ("cut 1 1", "itself"),
             ("lose 101", "0 to 100"),
+            ("network dsl", "radio, satellite"),
             ("slow 1s", "0 to 65535"),
             ("cut", "heal repairs all links"),
             ("help", "heal repairs all links"),

@@ -1,5 +1,6 @@
 //! The WAN links between the sites of a development cluster, which can be made slow and thin.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
@@ -8,9 +9,13 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 
+use super::network::CableDatagram;
+
 /// The bytes that are passed on at a time, and the most such pieces on their way.
 const EMULATED_WAN_CHUNK_BYTES: usize = 1400;
 const WAN_QUEUED_CHUNKS_MAX: usize = 4096;
+/// A datagram that would wait this long for a WAN link is dropped.
+const WAN_DATAGRAM_WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// The quality of all WAN links.
 pub(super) struct WanLinkQuality {
@@ -32,6 +37,15 @@ impl WanLinkQuality {
         node / self.nodes_in_site
     }
 
+    /// Returns how long these bytes occupy a WAN link, if its rate is limited.
+    fn time_for(&self, bytes: usize) -> Option<Duration> {
+        (8000 * bytes as u64).checked_div(self.rate.load(Ordering::Relaxed).into()).map(Duration::from_micros)
+    }
+
+    fn one_way(&self) -> Duration {
+        Duration::from_millis(self.round_trip_ms.load(Ordering::Relaxed).into()) / 2
+    }
+
     /// Passes bytes on as a WAN link does, until one end closes.
     pub async fn delay(
         &self,
@@ -42,13 +56,10 @@ impl WanLinkQuality {
         let send = async move {
             let mut piece = [0; EMULATED_WAN_CHUNK_BYTES];
             while let Ok(length @ 1..) = from.read(&mut piece).await {
-                if let Some(micros) =
-                    (8000 * length as u64).checked_div(self.rate.load(Ordering::Relaxed).into())
-                {
-                    tokio::time::sleep(Duration::from_micros(micros)).await;
+                if let Some(time) = self.time_for(length) {
+                    tokio::time::sleep(time).await;
                 }
-                let delay = Duration::from_millis(self.round_trip_ms.load(Ordering::Relaxed).into()) / 2;
-                let _ = sent.send((Instant::now() + delay, piece[..length].to_vec())).await;
+                let _ = sent.send((Instant::now() + self.one_way(), piece[..length].to_vec())).await;
             }
             Ok(())
         };
@@ -62,5 +73,35 @@ impl WanLinkQuality {
         tokio::try_join!(send, arrive)?;
         // The other end of `to` ends the connection, when it has passed on the last bytes.
         std::future::pending().await
+    }
+}
+
+/// The datagrams that are on their way between sites.
+#[derive(Default)]
+pub(super) struct WanDatagrams {
+    /// The datagrams by their time of arrival, and then in the order of sending.
+    under_way: BTreeMap<(Instant, u64), CableDatagram>,
+    sent: u64,
+    /// When the WAN link from one site to another has sent all that waits.
+    free_at: BTreeMap<(u16, u16), Instant>,
+}
+
+impl WanDatagrams {
+    /// Sends a datagram from one site to another, or drops it if the WAN link is full.
+    pub fn send(&mut self, quality: &WanLinkQuality, sites: (u16, u16), datagram: CableDatagram) {
+        let now = Instant::now();
+        let free_at = self.free_at.entry(sites).or_insert(now);
+        if *free_at < now + WAN_DATAGRAM_WAIT_MAX && self.under_way.len() < WAN_QUEUED_CHUNKS_MAX {
+            *free_at = now.max(*free_at) + quality.time_for(datagram.bytes.len()).unwrap_or_default();
+            self.sent += 1;
+            self.under_way.insert((*free_at + quality.one_way(), self.sent), datagram);
+        }
+    }
+
+    /// Waits for the next datagram that arrives. None is lost if the future is dropped.
+    pub async fn next_arrival(&mut self) -> CableDatagram {
+        let Some(first) = self.under_way.first_entry() else { return std::future::pending().await };
+        sleep_until(first.key().0).await;
+        first.remove()
     }
 }

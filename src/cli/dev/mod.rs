@@ -1,5 +1,6 @@
 //! `rumormq dev`: runs a cluster of node processes on this machine. The network cables between them can be cut.
 
+mod alarm;
 mod cables;
 mod console;
 mod data;
@@ -8,38 +9,34 @@ mod lines;
 mod network;
 mod owner;
 mod ports;
+mod processes;
 mod shape;
 mod traffic;
 
-use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::process::{ExitStatus, Stdio};
-use std::time::Duration;
+use std::sync::atomic::Ordering;
 
 use clap::Args;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use rustix::process::{Pid, Signal, kill_process};
-use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
-use tokio::process::{Child, Command};
-use tokio::sync::{mpsc, oneshot};
-use tokio::task::JoinSet;
+use tokio::sync::mpsc;
 
+use self::alarm::AlarmDemo;
 use self::cables::DevClusterLinkProxy;
 use self::console::DevConsoleCommand;
 use self::data::TempDataDirs;
 use self::lines::WanLinkQuality as SiteWanLinks;
 use self::ports::DevClusterPorts;
+use self::processes::{NodeLayout, NodeProcesses};
 use self::shape::CableLayout;
 use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
 use crate::emulation::NetworkProfile;
-use crate::machine::{spawn, spawn_blocking, spawn_in};
-use std::sync::atomic::Ordering;
+use crate::machine::spawn_blocking;
 
 /// Arguments of `rumormq dev`.
 #[derive(Debug, Args)]
 pub(super) struct DevArgs {
-    /// Number of nodes; each joins the previous one [default: 3, or the usual number on the --network]
+    /// Number of nodes [default: 3, or the usual number on the --network]
     #[arg(long = "nodes", value_name = "N", value_parser = clap::value_parser!(u16).range(1..=i64::from(DevClusterPorts::MAX_NODES)))]
     nodes_in_site: Option<u16>,
     /// The number of nodes in all sites.
@@ -63,14 +60,16 @@ pub(super) struct DevArgs {
     /// Connect some sensors and subscribers to each node and record their readings, so that there is something to see
     #[arg(long)]
     traffic: bool,
+    /// Print the logs of the nodes; otherwise only their errors are printed
+    #[arg(long)]
+    log: bool,
 }
 
-/// Longest time for a node to start. It waits at most `join_grace` for its peers.
-const NODE_START_TIMEOUT: Duration = Duration::from_secs(30);
 /// The file with the configuration of all nodes that are not edges.
 const CONFIG_FILE: &str = "rumormq.toml";
-/// Longest time for the nodes to stop.
-const NODE_STOP_TIMEOUT: Duration = Duration::from_secs(15);
+/// Real links switch to QUIC when their kernel counts lost segments, and the kernel sees no emulated loss. On a shared channel
+/// they mostly stay on TCP, so there this is left out.
+const TRANSPORT_CONFIG: &str = "[cluster]\ncluster_transport = \"quic\"\n";
 
 impl DevArgs {
     pub(super) fn execute(mut self) -> Result<(), CommandFailure> {
@@ -96,24 +95,18 @@ impl DevArgs {
         let data = TempDataDirs::create()
             .map_err(|error| CommandFailure::System("cannot make a directory for the nodes' data", error))?;
         let hub = if self.edges > 0 { edges::DEV_HUB_CONFIG } else { "" };
-        // A node changes to QUIC when its kernel counts lost segments, and the kernel sees no emulated loss.
-        let transport =
-            if self.network.loss_percent > 0.0 { "[cluster]\ncluster_transport = \"quic\"\n" } else { "" };
-        let config = [transport, hub, if self.traffic { traffic::DEMO_HISTORY_CONFIG } else { "" }].concat();
-        if !config.is_empty() {
-            std::fs::write(data.file(CONFIG_FILE), &config).map_err(|error| {
-                CommandFailure::System("cannot write the configuration of the nodes", error)
-            })?;
-        }
-        let mut nodes = NodeProcesses {
-            first_edge: (self.edges > 0).then_some(self.nodes),
-            ports,
-            data,
+        let transport = if self.network.shared { "" } else { TRANSPORT_CONFIG };
+        let demos =
+            if self.traffic { [alarm::DEMO_ALARM_CONFIG, traffic::DEMO_HISTORY_CONFIG] } else { [""; 2] };
+        std::fs::write(data.file(CONFIG_FILE), [transport, hub, demos[0], demos[1]].concat())
+            .map_err(|error| CommandFailure::System("cannot write the configuration of the nodes", error))?;
+        let layout = NodeLayout {
+            shape: self.shape,
             has_sites: self.sites > 1,
-            has_config: !config.is_empty(),
-            running: BTreeMap::new(),
-            processes: JoinSet::new(),
+            first_edge: self.nodes,
+            shows_log: self.log,
         };
+        let mut nodes = NodeProcesses::new(ports, data, layout);
         let result = tokio::select! {
             result = self.start_and_watch(&mut nodes) => result,
             () = stop.wait() => Ok(()),
@@ -133,19 +126,26 @@ impl DevArgs {
         )
         .await;
         let cables = cables.map_err(|error| CommandFailure::System("cannot connect the nodes", error))?;
-        for index in 0..self.nodes {
-            nodes.start(index, &cables).await?;
-        }
+        report(&format!(
+            "starting {} nodes, which log to {}",
+            self.nodes + self.edges,
+            nodes.log_file().display()
+        ));
+        // The first node founds the cluster, and waits for no other.
+        nodes.start([0], &cables).await?;
+        nodes.start(1..self.nodes, &cables).await?;
         for index in self.nodes..self.nodes + self.edges {
             let (name, hub) = (nodes.short_name(index), self.nodes);
             let file = nodes.data.file(&name);
             let added =
                 spawn_blocking(move || edges::add_edge_and_write_token(&name, ports, hub, &file)).await;
             added.map_err(|error| CommandFailure::Children(error.to_string()))??;
-            nodes.start(index, &cables).await?;
         }
-        let _traffic =
-            self.traffic.then(|| traffic::start_demo_clients(ports, self.nodes + self.edges, self.network));
+        nodes.start(self.nodes..self.nodes + self.edges, &cables).await?;
+        let _traffic = self
+            .traffic
+            .then(|| traffic::start_demo_clients(ports, self.nodes + self.edges, &cables.network));
+        let mut alarm = (self.traffic && self.nodes > 1).then(|| AlarmDemo::start(ports));
         let mut lines = console::lines();
         self.print_how_to_use(ports, lines.is_some());
         loop {
@@ -153,14 +153,20 @@ impl DevArgs {
                 Some((name, status)) = nodes.next_exit() => {
                     print_prefixed_line(&name, &format!("the node's process ended: {status}"));
                 }
-                Some(line) = next_stdin_line(&mut lines) => self.run_typed_command(&line, nodes, &cables).await,
+                Some(line) = next_stdin_line(&mut lines) => self.run_typed_command(&line, nodes, &cables, alarm.as_mut()).await,
                 // No node runs, and no console input can start one.
                 else => return Err(CommandFailure::Children("no node is left".to_owned())),
             }
         }
     }
 
-    async fn run_typed_command(&self, line: &str, nodes: &mut NodeProcesses, cables: &DevClusterLinkProxy) {
+    async fn run_typed_command(
+        &self,
+        line: &str,
+        nodes: &mut NodeProcesses,
+        cables: &DevClusterLinkProxy,
+        alarm: Option<&mut AlarmDemo>,
+    ) {
         let done = match DevConsoleCommand::parse(line, self.nodes + self.edges) {
             None => return,
             Some(Err(mistake)) => mistake,
@@ -171,6 +177,7 @@ impl DevArgs {
             )) if node >= self.nodes => "an edge has no cable: kill it, or its hub".to_owned(),
             Some(Ok(DevConsoleCommand::CutOff(node))) => {
                 cables.cut_off(node);
+                alarm.into_iter().for_each(|demo| demo.publish_on(node));
                 format!("node{} is partitioned from all others; its clients still reach it", node + 1)
             }
             Some(Ok(DevConsoleCommand::Cut(one, other))) => {
@@ -200,6 +207,13 @@ impl DevArgs {
                 cables.network.set_loss(percent.into());
                 format!("the cables lose {percent} % of the packets")
             }
+            Some(Ok(DevConsoleCommand::Network(_))) if self.sites > 1 => {
+                "sites have WAN links: use slow, thin and lose".to_owned()
+            }
+            Some(Ok(DevConsoleCommand::Network(profile))) => {
+                cables.network.set_profile(profile);
+                format!("the network has {}", describe(profile))
+            }
             Some(Ok(DevConsoleCommand::Heal)) => {
                 cables.repair();
                 "all links work again".to_owned()
@@ -208,15 +222,15 @@ impl DevArgs {
                 true => format!("node{} is killed; start {0} brings it back with its data", node + 1),
                 false => format!("node{} does not run", node + 1),
             },
-            Some(Ok(DevConsoleCommand::Start(node))) if nodes.running.contains_key(&node) => {
+            Some(Ok(DevConsoleCommand::Start(node))) if nodes.is_running(node) => {
                 format!("node{} runs", node + 1)
             }
-            Some(Ok(DevConsoleCommand::Start(node))) => match nodes.start(node, cables).await {
+            Some(Ok(DevConsoleCommand::Start(node))) => match nodes.start([node], cables).await {
                 Ok(()) => format!("node{} is back", node + 1),
                 Err(error) => error.to_string(),
             },
         };
-        print(&format!("dev   | {done}\n"));
+        report(&done);
     }
 
     fn print_how_to_use(&self, ports: DevClusterPorts, listens: bool) {
@@ -266,6 +280,9 @@ impl DevArgs {
                 self.nodes
             );
         }
+        if listens && self.nodes > 1 && self.sites == 1 {
+            text += "  network radio  puts the nodes on one slow and lossy channel; network lan ends that\n";
+        }
         if listens && self.sites > 1 {
             text += "  cut line       disconnects all sites from each other\n  \
                      slow 600       gives the WAN link a round trip of 600 ms\n  \
@@ -273,88 +290,6 @@ impl DevArgs {
         }
         text += "Ctrl-C ends it.\n\n";
         print(&text);
-    }
-}
-
-/// The node processes.
-struct NodeProcesses {
-    ports: DevClusterPorts,
-    data: TempDataDirs,
-    has_sites: bool,
-    has_config: bool,
-    /// The nodes from this index on are edges.
-    first_edge: Option<u16>,
-    running: BTreeMap<u16, RunningProcess>,
-    /// The tasks that each wait for one process. Dropping a task kills its process.
-    processes: JoinSet<(u16, io::Result<ExitStatus>)>,
-}
-
-/// A running process.
-struct RunningProcess {
-    id: Option<u32>,
-    /// The node's standard input. The node stops when it ends, even if this process is killed.
-    _input: Option<tokio::process::ChildStdin>,
-}
-
-impl NodeProcesses {
-    fn is_edge(&self, index: u16) -> bool {
-        self.first_edge.is_some_and(|first| index >= first)
-    }
-
-    fn short_name(&self, index: u16) -> String {
-        match self.first_edge.and_then(|first| index.checked_sub(first)) {
-            Some(edge) => format!("edge{}", edge + 1),
-            None => format!("node{}", index + 1),
-        }
-    }
-
-    /// Starts a node, and waits until it listens.
-    async fn start(&mut self, index: u16, cables: &DevClusterLinkProxy) -> Result<(), CommandFailure> {
-        let name = format!("{}@127.0.0.1", self.short_name(index));
-        let mut child = start_process(&name, index, self, cables)
-            .map_err(|error| CommandFailure::System("cannot start a process for a node", error))?;
-        if !self.is_edge(index) {
-            cables.set_node_process_id(index, child.id());
-        }
-        self.running.insert(index, RunningProcess { id: child.id(), _input: child.stdin.take() });
-        let ready = spawn_output_printers(&name, &mut child);
-        let exit = spawn_in(&mut self.processes, async move { (index, child.wait().await) });
-        match tokio::time::timeout(NODE_START_TIMEOUT, ready).await {
-            Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(CommandFailure::Children(format!("{name} did not start; its output is above"))),
-            Err(_) => {
-                exit.abort();
-                Err(CommandFailure::Children(format!(
-                    "{name} was not ready within {} s",
-                    NODE_START_TIMEOUT.as_secs()
-                )))
-            }
-        }
-    }
-
-    /// Returns the next node whose process ends, or `None` if all have ended.
-    async fn next_exit(&mut self) -> Option<(String, String)> {
-        let (index, status) = self.processes.join_next().await?.ok()?;
-        self.running.remove(&index);
-        Some((
-            self.short_name(index),
-            status.map_or_else(|error| error.to_string(), |status| status.to_string()),
-        ))
-    }
-
-    /// Kills a node's process. Returns false if it does not run.
-    fn kill(&self, index: u16) -> bool {
-        let id = self.running.get(&index).and_then(|running| Pid::from_raw(running.id?.cast_signed()));
-        id.is_some_and(|id| kill_process(id, Signal::KILL).is_ok())
-    }
-
-    /// Asks all nodes to stop, and kills those that do not.
-    async fn stop(mut self) {
-        self.running.clear();
-        let all = async { while self.processes.join_next().await.is_some() {} };
-        if tokio::time::timeout(NODE_STOP_TIMEOUT, all).await.is_err() {
-            print("some nodes did not stop in time and are killed\n");
-        }
     }
 }
 
@@ -401,38 +336,6 @@ fn full_node_name(index: u16) -> String {
     format!("node{}@127.0.0.1", index + 1)
 }
 
-fn start_process(
-    name: &str,
-    index: u16,
-    nodes: &NodeProcesses,
-    cables: &DevClusterLinkProxy,
-) -> io::Result<Child> {
-    let NodeProcesses { ports, data, has_sites, has_config, .. } = nodes;
-    let mut command = Command::new(std::env::current_exe()?);
-    command.args(["run", "--until-stdin-ends", "--node", name]);
-    command.arg(format!("--mqtt={}", ports.mqtt(index)));
-    command.arg(format!("--ws={}", ports.websocket(index)));
-    command.arg(format!("--cluster={}", ports.cluster(index)));
-    command.arg(format!("--http={}", ports.http(index)));
-    command.arg("--data-dir").arg(data.of(index));
-    if nodes.is_edge(index) {
-        command.arg("--edge-token-file").arg(data.file(&nodes.short_name(index)));
-    } else {
-        command.arg(format!("--advertise-cluster={}", cables.proxy_address_of(index)));
-        command.args(has_sites.then(|| format!("--site=site{}", cables.lines.site_of(index) + 1)));
-        // The first node is never behind NAT.
-        let former =
-            index.checked_sub(1).map(|former| if cables.network.profile.behind_nat > 0 { 0 } else { former });
-        command.args(former.map(|former| format!("--join={}", cables.proxy_address_of(former))));
-        if *has_config {
-            command.arg("--config").arg(data.file(CONFIG_FILE));
-        }
-    }
-    // Ctrl-C goes only to this process, which then stops the nodes itself.
-    command.process_group(0);
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true).spawn()
-}
-
 /// Returns the next line that the user types, or `None` if there is no more input.
 async fn next_stdin_line(lines: &mut Option<mpsc::Receiver<String>>) -> Option<String> {
     let line = lines.as_mut()?.recv().await;
@@ -442,37 +345,13 @@ async fn next_stdin_line(lines: &mut Option<mpsc::Receiver<String>>) -> Option<S
     line
 }
 
-/// Prints the output of a node, with the node's name before each line. The receiver gets a value when the node reports
-/// that it is ready, and an error if its output ends before.
-fn spawn_output_printers(name: &str, child: &mut Child) -> oneshot::Receiver<()> {
-    let (ready, is_ready) = oneshot::channel();
-    if let Some(output) = child.stderr.take() {
-        spawn(print_node_output(name.to_owned(), output, None));
-    }
-    if let Some(output) = child.stdout.take() {
-        spawn(print_node_output(name.to_owned(), output, Some(ready)));
-    }
-    is_ready
-}
-
-async fn print_node_output(
-    name: String,
-    output: impl AsyncRead + Unpin,
-    mut ready: Option<oneshot::Sender<()>>,
-) {
-    let mut lines = BufReader::new(output).lines();
-    while let Ok(Some(line)) = lines.next_line().await {
-        print_prefixed_line(&name, &line);
-        if line.starts_with("ready ")
-            && let Some(ready) = ready.take()
-        {
-            let _ = ready.send(());
-        }
-    }
+/// Prints a line of this command, as opposed to one of a node.
+fn report(line: &str) {
+    print_prefixed_line("dev  ", line);
 }
 
 fn print_prefixed_line(name: &str, line: &str) {
-    print(&format!("{} | {line}\n", name.split('@').next().unwrap_or(name)));
+    print(&format!("{name} | {line}\n"));
 }
 
 /// Prints each line with a single write, so that the output of nodes is not mixed up. Errors are ignored, because the

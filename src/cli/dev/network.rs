@@ -1,4 +1,4 @@
-//! The rate, delay and loss of the cables: an [`NetworkEmulator`] on the real clock.
+//! The rate, delay and loss of the cables: a [`NetworkEmulator`] on the real clock.
 //!
 //! A node's TCP connection ends in this process, which loses and retransmits segments of its own. So the node feels the delays,
 //! but its kernel counts no loss.
@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::sync::{Notify, Semaphore, mpsc};
+use tokio::sync::{Notify, Semaphore, mpsc, watch};
 use tokio::time::{Instant, timeout_at};
 
 use crate::emulation::{
@@ -18,7 +18,7 @@ use crate::emulation::{
 
 /// The network that all cables belong to.
 pub(super) struct EmulatedNetwork {
-    pub profile: NetworkProfile,
+    profile: watch::Sender<NetworkProfile>,
     began: Instant,
     traffic: Mutex<InFlightTraffic>,
     changed: Notify,
@@ -54,11 +54,27 @@ impl EmulatedNetwork {
             next_end: 0,
         };
         Ok(EmulatedNetwork {
-            profile,
+            profile: watch::Sender::new(profile),
             began: Instant::now(),
             traffic: Mutex::new(traffic),
             changed: Notify::new(),
         })
+    }
+
+    /// Returns the named network, whatever loss was set since.
+    pub fn profile(&self) -> NetworkProfile {
+        *self.profile.borrow()
+    }
+
+    /// Returns a receiver of the changes of [`EmulatedNetwork::profile`].
+    pub fn profiles(&self) -> watch::Receiver<NetworkProfile> {
+        self.profile.subscribe()
+    }
+
+    /// Changes the network.
+    pub fn set_profile(&self, profile: NetworkProfile) {
+        self.update_in_flight(|traffic, _| traffic.emulator.set_profile(profile));
+        self.profile.send_replace(profile);
     }
 
     /// Changes the share of packets that are lost.

@@ -6,8 +6,10 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use tokio::net::TcpStream;
+use tokio::sync::watch;
 use tokio::task::JoinSet;
 
+use super::network::EmulatedNetwork;
 use super::ports::DevClusterPorts;
 use crate::codec;
 use crate::codec::packet::{
@@ -38,30 +40,52 @@ max_bytes = "16MiB"
 pub(super) fn start_demo_clients(
     ports: DevClusterPorts,
     nodes: u16,
-    network: NetworkProfile,
+    network: &EmulatedNetwork,
 ) -> JoinSet<Infallible> {
-    let pause = DEMO_CLIENT_PAUSE.max(
-        network
-            .time_for(BYTES_PER_SENSOR_READING * DEMO_SENSOR_ROOMS.len() * usize::from(nodes * (nodes - 1))),
-    );
     let mut clients = JoinSet::new();
     for node in 1..=nodes {
         let address = ports.mqtt(node - 1);
         for (index, room) in (0..).zip(DEMO_SENSOR_ROOMS) {
-            // The sensors take turns, because a thin network drops a burst.
-            let phase = (pause - DEMO_CLIENT_PAUSE) * u32::from(index * nodes + node - 1)
-                / (u32::from(nodes) * DEMO_SENSOR_ROOMS.len() as u32);
-            spawn_in(&mut clients, async move {
-                tokio::time::sleep(phase).await;
-                reconnect_forever(move || run_demo_sensor(address, node, room, pause)).await
-            });
+            let turns = SensorTurns { network: network.profiles(), nodes, place: index * nodes + node - 1 };
+            spawn_in(
+                &mut clients,
+                reconnect_forever(move || run_demo_sensor(address, node, room, turns.clone())),
+            );
         }
         spawn_in(&mut clients, reconnect_forever(move || run_demo_dashboard(address, node)));
     }
     clients
 }
 
-async fn reconnect_forever<F: Future<Output = io::Result<Infallible>>>(client: impl Fn() -> F) -> Infallible {
+/// The times at which a sensor publishes. They follow the network's rate.
+#[derive(Clone)]
+struct SensorTurns {
+    network: watch::Receiver<NetworkProfile>,
+    nodes: u16,
+    /// The sensor's place among all sensors. They take turns, because a thin network drops a burst.
+    place: u16,
+}
+
+impl SensorTurns {
+    /// Waits for the sensor's next turn, or for its first one.
+    async fn wait(&mut self, mut is_first: bool) {
+        loop {
+            let sensors = DEMO_SENSOR_ROOMS.len() as u32 * u32::from(self.nodes);
+            let round = BYTES_PER_SENSOR_READING * sensors as usize * usize::from(self.nodes - 1);
+            let pause = DEMO_CLIENT_PAUSE.max(self.network.borrow_and_update().time_for(round));
+            let time =
+                if is_first { (pause - DEMO_CLIENT_PAUSE) * u32::from(self.place) / sensors } else { pause };
+            match tokio::time::timeout(time, self.network.changed()).await {
+                Ok(Ok(())) => is_first = true,
+                Ok(Err(_)) | Err(_) => return,
+            }
+        }
+    }
+}
+
+pub(super) async fn reconnect_forever<F: Future<Output = io::Result<Infallible>>>(
+    client: impl Fn() -> F,
+) -> Infallible {
     loop {
         let _ = client().await;
         tokio::time::sleep(DEMO_CLIENT_PAUSE).await;
@@ -72,24 +96,16 @@ async fn run_demo_sensor(
     address: SocketAddr,
     node: u16,
     room: &str,
-    pause: Duration,
+    mut turns: SensorTurns,
 ) -> io::Result<Infallible> {
+    turns.wait(true).await;
     let mut stream = connect(address, &format!("sensor-{node}-{room}"), true).await?;
     let mut step = f64::from(node) * 40.0 + room.len() as f64 * 13.0;
     loop {
         step += 1.0;
         let (topic, payload) = reading(node, room, step);
-        let publish = Publish {
-            dup: false,
-            qos: QoS::AtLeastOnce,
-            retain: true,
-            topic: Topic::new(&topic).ok(),
-            packet_id: Some(PacketId::MIN),
-            properties: Properties::NONE,
-            payload: payload.as_bytes(),
-        };
-        stream.ask(&codec::encode_or_empty(&Packet::Publish(publish), VERSION)).await?;
-        tokio::time::sleep(pause).await;
+        stream.ask(&encode_publish(&topic, &payload, PacketId::MIN, true)).await?;
+        turns.wait(false).await;
     }
 }
 
@@ -101,7 +117,29 @@ fn reading(node: u16, room: &str, step: f64) -> (String, String) {
 }
 
 async fn run_demo_dashboard(address: SocketAddr, node: u16) -> io::Result<Infallible> {
-    let mut stream = connect(address, &format!("dashboard-{node}"), false).await?;
+    receive(connect(address, &format!("dashboard-{node}"), false).await?, "farm/+/air", |_| ()).await
+}
+
+/// Returns a PUBLISH with QoS 1.
+pub(super) fn encode_publish(topic: &str, payload: &str, packet_id: PacketId, retain: bool) -> Vec<u8> {
+    let publish = Publish {
+        dup: false,
+        qos: QoS::AtLeastOnce,
+        retain,
+        topic: Topic::new(topic).ok(),
+        packet_id: Some(packet_id),
+        properties: Properties::NONE,
+        payload: payload.as_bytes(),
+    };
+    codec::encode_or_empty(&Packet::Publish(publish), VERSION)
+}
+
+/// Subscribes with QoS 1, and gives each message to `take`.
+pub(super) async fn receive(
+    mut stream: PacketStream,
+    filter: &str,
+    mut take: impl FnMut(&Publish<'_>),
+) -> io::Result<Infallible> {
     let options = SubscriptionOptions {
         qos: QoS::AtLeastOnce,
         no_local: false,
@@ -110,22 +148,27 @@ async fn run_demo_dashboard(address: SocketAddr, node: u16) -> io::Result<Infall
     };
     let subscribe = Subscribe {
         packet_id: PacketId::MIN,
-        filters: vec![("farm/+/air", options)],
+        filters: vec![(filter, options)],
         properties: Properties::NONE,
     };
     let mut answer = codec::encode_or_empty(&Packet::Subscribe(subscribe), VERSION);
     loop {
         let frame = stream.ask(&std::mem::take(&mut answer)).await?;
-        if let Ok(Packet::Publish(Publish { packet_id: Some(packet_id), .. })) =
+        if let Ok(Packet::Publish(message @ Publish { packet_id: Some(packet_id), .. })) =
             codec::decode(&frame, VERSION)
         {
+            take(&message);
             let ack = Ack { packet_id, reason: ReasonCode::Success, properties: Properties::NONE };
             answer = codec::encode_or_empty(&Packet::PubAck(ack), VERSION);
         }
     }
 }
 
-async fn connect(address: SocketAddr, client_id: &str, clean_start: bool) -> io::Result<PacketStream> {
+pub(super) async fn connect(
+    address: SocketAddr,
+    client_id: &str,
+    clean_start: bool,
+) -> io::Result<PacketStream> {
     let mut stream = PacketStream::new(Box::new(TcpStream::connect(address).await?), u32::MAX);
     let connect = Connect {
         version: VERSION,

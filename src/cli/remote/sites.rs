@@ -48,7 +48,10 @@ pub(super) fn site_status_rows(view: &SitesView, is_alone: bool) -> Vec<Vec<Stri
         (true, true) => "; its only node, with a replica in another site that lags behind",
     };
     let own = (!view.sites.is_empty()).then(|| ["site".to_owned(), format!("{}{copy}", view.site)]);
-    let advice = format!("{}: more than 20 ms away, so --site would help", view.distant.join(", "));
+    let advice = format!(
+        "{}: more than 20 ms away, unlike other nodes; nodes that share a LAN there can form a --site",
+        view.distant.join(", ")
+    );
     let distant = (!view.distant.is_empty()).then(|| ["distant".to_owned(), advice]);
     own.into_iter().chain(distant).map(Vec::from).collect()
 }

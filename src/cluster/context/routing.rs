@@ -76,21 +76,21 @@ impl ClusterContext {
         self.peers.find(&incarnation_id.name)?.path_to(incarnation_id)
     }
 
-    /// Returns this node's links within its site.
+    /// Returns this node's links within its site. If none has counted a lost packet on a slow network, each has the loss that
+    /// probes measure: TCP counts none behind a proxy, or on a system without counters.
     pub fn link_statuses(&self) -> Vec<LinkStatus> {
         let linked = self.peers.all().into_iter().filter_map(|peer| Some((peer.link()?, peer)));
-        linked
+        let (mut links, probed): (Vec<_>, Vec<_>) = linked
             .map(|(link, peer)| {
                 let gauge = peer.gauge.lock();
                 let (round_trip, loss, is_silent) = (gauge.round_trip(), gauge.loss(), gauge.is_silent());
-                LinkStatus {
-                    peer: link.incarnation_id.clone(),
-                    transport: link.transport,
-                    round_trip,
-                    loss,
-                    is_silent,
-                }
+                let (peer, transport) = (link.incarnation_id.clone(), link.transport);
+                (LinkStatus { peer, transport, round_trip, loss, is_silent }, gauge.probed_loss())
             })
-            .collect()
+            .unzip();
+        if links.iter().all(|link| link.loss == 0.0) {
+            links.iter_mut().zip(probed).for_each(|(link, loss)| link.loss = loss);
+        }
+        links
     }
 }

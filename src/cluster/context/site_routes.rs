@@ -131,12 +131,13 @@ impl SiteRoutes {
 }
 
 impl ClusterContext {
-    /// Returns the nodes of this site that are so far away that another site would suit them, each with its round trip.
+    /// Returns the nodes of this site that are so far away that another site would suit them, each with its round trip. There
+    /// are none unless another node is near: sites join LANs, and nodes that all share one slow network do better in one site.
     pub fn distant_peers(&self) -> Vec<(NodeName, Duration)> {
         let settled = self.peers.links().filter(|link| link.answered() > link.started + LINK_RTT_KNOWN_AFTER);
-        settled
+        let (distant, near): (Vec<_>, Vec<_>) = settled
             .map(|link| (link.incarnation_id.name.clone(), link.round_trip()))
-            .filter(|it| it.1 > SAME_SITE_ADVISED_RTT_MAX)
-            .collect()
+            .partition(|it| it.1 > SAME_SITE_ADVISED_RTT_MAX);
+        if near.is_empty() { Vec::new() } else { distant }
     }
 }

@@ -231,7 +231,7 @@ impl<'a> HealthFindings<'a> {
                 "Publish less, or connect subscribers to the node of their publishers."
             }
             TrafficPurpose::Replicas => {
-                "Use fewer persistent sessions, or give distant nodes their own --site."
+                "Use fewer persistent sessions, or keep replicas off the slow network: give the nodes of each LAN their own --site."
             }
             TrafficPurpose::Repair => "Change subscriptions and retained messages less often.",
             TrafficPurpose::Queries => {

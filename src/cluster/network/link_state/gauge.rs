@@ -188,6 +188,11 @@ impl LinkQualityGauge {
         self.loss.share()
     }
 
+    /// Returns the share of packets that a slow network loses, as probes measure it, or 0 on a LAN.
+    pub fn probed_loss(&self) -> f64 {
+        if self.network.shortest() > FAST { self.network.loss } else { 0.0 }
+    }
+
     /// Returns the shortest recent round trip.
     pub fn round_trip(&self) -> Duration {
         self.round_trips.shortest()
