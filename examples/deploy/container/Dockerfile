@@ -8,7 +8,7 @@ RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/src/target \
     cargo build --package rumormq --release --locked && cp target/release/rumormq /rumormq && mkdir /data
 
-FROM gcr.io/distroless/cc-debian12:nonroot
+FROM gcr.io/distroless/cc-debian13:nonroot
 COPY --from=build /rumormq /usr/local/bin/rumormq
 # Only the node's user has access. A node keeps its identity here.
 COPY --from=build --chown=nonroot:nonroot --chmod=700 /data /var/lib/rumormq

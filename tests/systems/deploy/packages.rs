@@ -74,6 +74,26 @@ fn the_tarball_is_installed_as_its_page_says() {
         Command::new(place.join("root/usr/bin/rumormq")).arg("--version").output().expect("it runs");
     assert!(version.status.success());
     assert!(place.join("root/usr/lib/systemd/system/rumormq.service").exists());
+    let manual = place.join("root/usr/share/doc/rumormq");
+    for file in
+        ["dashboards/grafana/dashboards/convergence.json", "examples/deploy/keepalived/keepalived.conf"]
+    {
+        assert!(manual.join(file).exists(), "{file}");
+    }
+    assert!(checked_links(&manual) > 500);
     assert!(!place.join("root/etc").exists(), "an upgrade keeps the settings");
     std::fs::remove_dir_all(&place).expect("it is there");
+}
+
+/// Checks that each link of the pages in a folder leads to a file. Returns the number of links.
+fn checked_links(path: &Path) -> usize {
+    if let Ok(entries) = std::fs::read_dir(path) {
+        return entries.map(|entry| checked_links(&entry.expect("an entry").path())).sum();
+    }
+    let text =
+        path.extension().is_some_and(|it| it == "md").then(|| std::fs::read_to_string(path).expect("a page"));
+    let links =
+        text.iter().flat_map(|text| text.split("](").skip(1)).filter_map(|it| it.split([')', '#']).next());
+    let files = links.filter(|link| !link.is_empty() && !link.contains(':'));
+    files.inspect(|link| assert!(path.with_file_name(link).exists(), "{}: {link}", path.display())).count()
 }
