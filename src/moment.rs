@@ -24,6 +24,11 @@ pub fn parse_time_to_unix_us(text: &str, now_us: u64, zone: &TimeZone) -> Result
     let today =
         zone.to_datetime(Timestamp::from_microsecond(now_us as i64).map_err(|_| TIME_FORMATS_HINT)?).date();
     let local = |time: DateTime| {
+        if zone.is_unknown() {
+            return Err(
+                "this machine lacks the time zone that TZ names: install or mount /usr/share/zoneinfo, or write the time in UTC with Z",
+            );
+        }
         let candidates = zone.to_ambiguous_timestamp(time);
         // In some zones, a day does not begin at midnight when the clocks change.
         let exact =

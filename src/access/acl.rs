@@ -52,6 +52,8 @@ pub struct Acl {
     conditional: ConditionalRules,
     /// The first `topic` line with `%c` or `%u`.
     names_as_text: Option<usize>,
+    /// The first line with decomposed Unicode.
+    decomposed_line: Option<usize>,
     /// The hash of the file's content.
     digest: Option<digest::Digest>,
 }
@@ -116,7 +118,8 @@ impl Acl {
     /// Parses the content of an ACL file.
     pub fn parse(content: &str) -> Result<Acl, AclError> {
         let digest = digest::digest(&digest::SHA256, content.as_bytes());
-        let mut acl = Acl { digest: Some(digest), ..Acl::default() };
+        let decomposed_line = crate::text_file::first_decomposed_line(content);
+        let mut acl = Acl { digest: Some(digest), decomposed_line, ..Acl::default() };
         acl.index.order = file::read(content, |rule| acl.add(&rule))?;
         Ok(acl)
     }
@@ -168,6 +171,11 @@ impl Acl {
     /// Returns the first `topic` line with `%c` or `%u`. They are text there, which is seldom meant.
     pub fn names_as_text(&self) -> Option<usize> {
         self.names_as_text
+    }
+
+    /// Returns the first line with decomposed Unicode.
+    pub(crate) fn decomposed_line(&self) -> Option<usize> {
+        self.decomposed_line
     }
 
     /// Returns whether there are rules with `eq`.

@@ -352,11 +352,9 @@ pub(super) fn parse_time_parameter_ms(
     match (text, ms) {
         (None, ms) => Ok(ms),
         (Some(_), Some(_)) => Err(ApiError::bad_request(format!("give either {name} or {name}_ms"))),
-        (Some(text), None) => {
-            moment::parse_time_to_unix_us(&text, clock::cluster_us(), &jiff::tz::TimeZone::system())
-                .map(|us| Some(us / 1000))
-                .map_err(|why| ApiError::bad_request(format!("{name}: {why}")))
-        }
+        (Some(text), None) => moment::parse_time_to_unix_us(&text, clock::cluster_us(), &clock::time_zone())
+            .map(|us| Some(us / 1000))
+            .map_err(|why| ApiError::bad_request(format!("{name}: {why}"))),
     }
 }
 

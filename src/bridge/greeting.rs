@@ -95,7 +95,7 @@ pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: BridgeSub
     let BridgeSubscribeOptions { version, maximum_qos, retain_handling, identifier } = options;
     let options = SubscriptionOptions {
         qos: qos.min(maximum_qos),
-        no_local: true,
+        no_local: crate::topic::allows_no_local(filter),
         retain_as_published: true,
         retain_handling,
     };

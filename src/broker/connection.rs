@@ -642,8 +642,7 @@ fn without_mountpoint<'a>(topic: &'a str, mounted: Option<&ListenerScope>) -> &'
 fn of_bridge<'a>(subscribe: &Subscribe<'a>) -> Subscribe<'a> {
     let mut subscribe = subscribe.clone();
     for (filter, options) in &mut subscribe.filters {
-        // No Local is a protocol error on a shared subscription [MQTT-3.8.3-4].
-        options.no_local = !filter.starts_with("$share/");
+        options.no_local = crate::topic::allows_no_local(filter);
         options.retain_as_published = true;
     }
     subscribe

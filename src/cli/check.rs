@@ -1,4 +1,4 @@
-//! `rumormq check`: prints the resolved configuration, or its errors. It reads the data directory for damage. With a
+//! `rumormq check`: says whether a configuration is valid, and lists its settings or its errors. It reads the data directory for damage. With a
 //! topic, it explains the access rules.
 
 use std::path::Path;
@@ -22,12 +22,18 @@ use crate::sink;
 use crate::store::{self, StoreError};
 use futures_util::future::join_all;
 
+/// The source that is shown for a setting that was not given.
+const DEFAULT_ORIGIN: &str = "default";
+
 /// Arguments of `rumormq check`: the same settings as those of `rumormq run`.
 #[derive(Debug, Args)]
 pub(super) struct CheckArgs {
     /// Print the result in JSON
     #[arg(long)]
     json: bool,
+    /// Also list the settings that have their defaults
+    #[arg(long)]
+    all: bool,
     /// Print a configuration file with every setting as a comment, with its default and its meaning
     #[arg(long)]
     print_default: bool,
@@ -89,24 +95,38 @@ impl CheckArgs {
         if errors.is_empty() && self.sinks {
             errors.extend(probe_sink_targets(&resolution.config)?);
         }
-        if resolution.errors.is_empty() {
-            for advice in resolution.config.doubts() {
-                tracing::warn!("{advice}");
-            }
-        }
+        let warnings = if resolution.errors.is_empty() { resolution.config.doubts() } else { Vec::new() };
+        warnings.iter().for_each(|advice| tracing::warn!("{advice}"));
         let report = ConfigCheckReport { valid: errors.is_empty(), settings: rows(&resolution), errors };
         if self.json {
             // The report has only texts, so it can always be written.
             print(&serde_json::to_string(&report).unwrap_or_default())?;
         } else if report.valid {
-            let mut table = TextTable::new(&["SETTING", "VALUE", "FROM"]);
-            for row in report.settings {
-                table.push(vec![row.setting, row.value.unwrap_or_else(|| "-".to_owned()), row.from]);
-            }
-            print(&table.to_string())?;
+            print_verdict(report.settings, self.all, warnings.len())?;
         }
         if report.valid { Ok(()) } else { Err(CommandFailure::Usage(report.errors.join("\n"))) }
     }
+}
+
+/// Prints the settings that were given, or all, and then that a node can start with them.
+fn print_verdict(mut settings: Vec<SettingRow>, all: bool, warnings: usize) -> Result<(), CommandFailure> {
+    settings.retain(|row| all || row.from != DEFAULT_ORIGIN);
+    if !settings.is_empty() {
+        let mut table = TextTable::new(&["SETTING", "VALUE", "FROM"]);
+        for row in settings {
+            table.push(vec![row.setting, row.value.unwrap_or_else(|| "-".to_owned()), row.from]);
+        }
+        print(&table.to_string())?;
+    }
+    let warned = match warnings {
+        0 => String::new(),
+        1 => ", with 1 warning".to_owned(),
+        count => format!(", with {count} warnings"),
+    };
+    print(&format!(
+        "The configuration is valid{warned}.{}",
+        if all { "" } else { " --all also lists the defaults." }
+    ))
 }
 
 /// Connects to the targets that the node would write to. Returns their failures.
@@ -181,7 +201,7 @@ fn name(origin: &Origin) -> String {
         Origin::Flag(name) => format!("flag {name}"),
         Origin::Environment(name) => format!("environment {name}"),
         Origin::File { place, .. } => place.to_string(),
-        Origin::Default { .. } => "default".to_owned(),
+        Origin::Default { .. } => DEFAULT_ORIGIN.to_owned(),
         Origin::Field(name) => format!("field {name}"),
     }
 }

@@ -11,7 +11,7 @@ use clap::Args;
 use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use hyper::header::AUTHORIZATION;
-use hyper::{HeaderMap, Method, Response};
+use hyper::{HeaderMap, Method, Response, StatusCode};
 use percent_encoding::percent_decode_str;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -182,16 +182,28 @@ impl NodeApiEndpoint {
         path: &str,
         body: &str,
     ) -> Result<Incoming, CommandFailure> {
-        self.body_if_success(self.send(method, path, body, self.token()?).await?).await
+        let token = self.token()?;
+        let has_token = token.is_some();
+        self.body_if_success(self.send(method, path, body, token).await?, has_token).await
     }
 
-    async fn body_if_success(&self, response: Response<Incoming>) -> Result<Incoming, CommandFailure> {
+    async fn body_if_success(
+        &self,
+        response: Response<Incoming>,
+        has_token: bool,
+    ) -> Result<Incoming, CommandFailure> {
         let (head, body) = response.into_parts();
         if head.status.is_success() {
             return Ok(body);
         }
         let body = self.read_body_text(body).await?;
-        let reason = serde_json::from_str::<ErrorView>(&body).map_or(body, |view| view.error);
+        let reason = match serde_json::from_str::<ErrorView>(&body) {
+            Ok(_) if head.status == StatusCode::UNAUTHORIZED && !has_token => {
+                "this needs an API token: set RUMORMQ_CONFIG to the node's configuration file, or give --http-token-file".to_owned()
+            }
+            Ok(view) => view.error,
+            Err(_) => body,
+        };
         Err(CommandFailure::Answer(format!("{} answers {}: {reason}", self.base(), head.status)))
     }
 

@@ -1,13 +1,12 @@
 //! Times in arguments and in tables.
 
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
 
 use crate::machine::clock;
 
 /// Reads an age or a time. Returns milliseconds since 1970.
 pub(super) fn moment(text: &str) -> Result<u64, &'static str> {
-    crate::moment::parse_time_to_unix_us(text, clock::cluster_us(), &TimeZone::system()).map(|us| us / 1000)
+    crate::moment::parse_time_to_unix_us(text, clock::cluster_us(), &clock::time_zone()).map(|us| us / 1000)
 }
 
 /// Returns milliseconds since 1970 as a time of RFC 3339, in UTC.

@@ -9,6 +9,7 @@ use clap::Args;
 use zeroize::Zeroizing;
 
 use super::failure::CommandFailure;
+use super::remote::ask::print_to_stderr;
 use crate::access::password::PasswordVerifier;
 use crate::access::password::file::{
     PasswordFile, check_name, check_password_file_format, replace_user_verifiers,
@@ -35,6 +36,7 @@ pub(super) struct PasswdArgs {
 impl PasswdArgs {
     pub(super) fn execute(self) -> Result<(), CommandFailure> {
         check_name(&self.user).map_err(|error| CommandFailure::Usage(error.to_string()))?;
+        warn_if_decomposed("the name", &self.user);
         let content = match text_file::read(&self.file, TextFileKind::PASSWORDS) {
             Ok(content) => content,
             Err(error) if error.kind() == io::ErrorKind::NotFound && !self.delete => String::new(),
@@ -69,6 +71,13 @@ impl PasswdArgs {
     }
 }
 
+/// Warns if a name or a password has decomposed Unicode. `what` names it.
+pub(super) fn warn_if_decomposed(what: &str, text: &str) {
+    if text_file::is_decomposed(text) {
+        print_to_stderr(&format!("rumormq: {}", text_file::decomposed_warning(what)));
+    }
+}
+
 /// Asks for a password. Returns what a password file has of it.
 pub(super) fn verifiers(scram: bool) -> Result<Vec<String>, CommandFailure> {
     verifiers_of(&ask_password()?, scram)
@@ -77,6 +86,7 @@ pub(super) fn verifiers(scram: bool) -> Result<Vec<String>, CommandFailure> {
 /// Asks for a password that is not empty.
 pub(super) fn ask_password() -> Result<Zeroizing<String>, CommandFailure> {
     let password = ask().map_err(|error| CommandFailure::System("cannot read the password", error))?;
+    warn_if_decomposed("the password", &password);
     match password.is_empty() {
         true => Err(CommandFailure::Usage("an empty password protects nothing".to_owned())),
         false => Ok(password),

@@ -98,7 +98,12 @@ impl CommonConfig {
 
     /// Returns a sentence for each probable mistake for which no node refuses the text.
     pub fn warnings(&self) -> Vec<String> {
-        self.values.topic_class_warnings()
+        self.values.topic_class_warnings().into_iter().chain(self.values.decomposed_text_warnings()).collect()
+    }
+
+    /// Returns the histories that the text declares.
+    pub(crate) fn histories(&self) -> &[crate::history::HistoryConfig] {
+        &self.values.history
     }
 
     /// Returns a sentence for each secret that the text has written out.

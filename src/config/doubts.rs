@@ -4,6 +4,7 @@ use std::collections::HashSet;
 
 use super::{Config, ServerCheck};
 use crate::rules::why_filter_never_reaches_rule;
+use crate::text_file::{decomposed_warning, is_decomposed};
 
 /// Most names that a warning lists.
 const NAMES_PER_WARNING_MAX: usize = 5;
@@ -28,6 +29,7 @@ impl Config {
             .chain(insecure)
             .chain(self.role_separator_warning())
             .chain(self.topic_class_warnings())
+            .chain(self.decomposed_text_warnings())
             .chain(self.user_warnings(added))
             .chain(self.tenant_warnings())
             .collect()
@@ -95,6 +97,18 @@ impl Config {
         let all = rules.chain(queues).chain(self.history.iter().map(|it| ("history", &*it.name, &it.filter)));
         let padded = all.filter(|(.., filter)| filter.as_str().trim() != filter.as_str());
         padded.map(|(table, name, filter)| format!("{table} {name}: the filter {:?} begins or ends with a blank, which only topics with that blank match: remove it, or write + for that level", filter.as_str())).collect()
+    }
+
+    /// Returns a sentence for access rules, and one for a user's name, that have decomposed Unicode.
+    pub(super) fn decomposed_text_warnings(&self) -> Vec<String> {
+        let line = self.acl_file.as_ref().and_then(|acl| acl.decomposed_line());
+        let name =
+            self.password_file.iter().flat_map(|file| file.names()).filter(|it| is_decomposed(it)).min();
+        let found = [
+            line.map(|line| format!("line {line} of the access rules")),
+            name.map(|name| format!("the name {name} in the password file")),
+        ];
+        found.iter().flatten().map(|what| decomposed_warning(what)).collect()
     }
 
     fn role_separator_warning(&self) -> Option<String> {

@@ -5,6 +5,8 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use jiff::tz::TimeZone;
+
 use super::current_simulated_machine;
 
 /// Returns the time on the monotonic clock. Unlike the clock of Tokio's timers, it includes the time for which the machine
@@ -48,6 +50,13 @@ pub fn process_base_instant() -> Instant {
 /// those of certificates, are compared with it.
 pub fn wall() -> SystemTime {
     current_simulated_machine().map_or_else(SystemTime::now, |machine| machine.wall_clock())
+}
+
+/// Returns the machine's time zone, or UTC if it has none. The zone is [unknown](TimeZone::is_unknown) if `TZ` names one that
+/// the machine lacks.
+pub fn time_zone() -> TimeZone {
+    let is_named = || std::env::var_os("TZ").is_some_and(|name| !name.is_empty() && name != "UTC");
+    TimeZone::try_system().unwrap_or_else(|_| if is_named() { TimeZone::unknown() } else { TimeZone::UTC })
 }
 
 /// Returns the later one of the wall clock and the cluster's time. Tokens have expired if they have by either.
@@ -124,11 +133,19 @@ fn with_cluster_clock<T>(work: impl FnOnce(&ClusterClockState, Duration) -> T) -
         ClusterClockState { origin: OnceLock::new(), moved_us: AtomicI64::new(0) };
     let machine = current_simulated_machine();
     // A real process may have several runtimes, each with its own paused clock.
-    let (steady, now) = machine
-        .as_deref()
-        .map_or_else(|| (&STEADY, Instant::now() + slept()), |it| (it.cluster_clock_state(), now()));
-    let (at, time) = *steady.origin.get_or_init(|| (now, wall_since_unix_epoch()));
-    work(steady, time + now.saturating_duration_since(at))
+    let steady = machine.as_deref().map_or(&STEADY, |it| it.cluster_clock_state());
+    let read = || if machine.is_some() { now() } else { Instant::now() + slept() };
+    let (at, time) = *steady.origin.get_or_init(|| read_together(read, wall_since_unix_epoch));
+    work(steady, time + read().saturating_duration_since(at))
+}
+
+/// Reads the monotonic clock and the wall clock at the same moment. The system may pause the thread between two readings.
+/// The cluster's time would then be off by that pause for as long as the process runs, and order a client's CONNECTs to
+/// two nodes wrongly. So the closest of several pairs counts.
+fn read_together(monotonic: impl Fn() -> Instant, wall: impl Fn() -> Duration) -> (Instant, Duration) {
+    let pairs = [(); 5].map(|()| (monotonic(), wall(), monotonic()));
+    let closest = pairs.into_iter().min_by_key(|(before, _, after)| *after - *before);
+    closest.map(|(before, wall, _)| (before, wall)).expect("there are pairs")
 }
 
 fn wall_since_unix_epoch() -> Duration {
@@ -178,5 +195,21 @@ impl InstantWallConverter {
     pub fn to_future_instant(self, wall_ms: u64) -> Instant {
         let left = Duration::from_millis(wall_ms.saturating_sub(self.wall_ms));
         self.now.checked_add(left).unwrap_or(self.now)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pause_between_two_readings_does_not_shift_the_cluster_time() {
+        let (began, elapsed, pause) = (Instant::now(), Cell::new(Duration::ZERO), Cell::new(8));
+        let wall = || {
+            elapsed.set(elapsed.get() + Duration::from_millis(pause.take()));
+            elapsed.get()
+        };
+        let (at, time) = read_together(|| began + elapsed.get(), wall);
+        assert_eq!(at - began, time);
     }
 }

@@ -51,6 +51,7 @@ use frames::{PublishFrames, SubscriberCopyOptions, UnsendablePacket, append_queu
 pub use limits::SessionLimits;
 use outbound_alias::{OutboundAliases, TopicAliasUse};
 use outbox::Outbox;
+pub use overlap::SubscriptionCopy;
 pub use packed::{PackedSessionProgress, PackedSessionQueue};
 pub use priority::LatestOnly;
 use queue::SessionQueue;
@@ -175,8 +176,8 @@ pub struct Session {
     mountpoint: Box<str>,
     /// See [`Session::make_transient`].
     is_transient: bool,
-    /// Whether a message with several Subscription Identifiers becomes a copy for each.
-    pub sends_each: bool,
+    /// See [`Session::send_each_with`].
+    copies: Option<Box<overlap::SubscriptionCopies>>,
     /// See [`Session::take_qos2_progress_flag`].
     has_sent_exactly_once: bool,
     expired: u64,
@@ -201,7 +202,7 @@ impl Session {
             limits,
             mountpoint: Box::default(),
             is_transient: false,
-            sends_each: false,
+            copies: None,
             has_sent_exactly_once: false,
             expired: 0,
             sent: SentPacketCounts::default(),
@@ -422,7 +423,7 @@ impl Session {
         frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
     ) -> SessionDeliveryOutcome {
-        if self.sends_each && delivery.identifiers.len() > 1 {
+        if self.sends_each() && delivery.identifiers.len() > 1 {
             return self.deliver_per_subscription(frames, delivery);
         }
         let application = frames.application();

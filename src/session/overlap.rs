@@ -4,24 +4,55 @@ use std::num::NonZeroU32;
 
 use super::frames::PublishFrames;
 use super::{DeliveryOptions, Session, SessionDeliveryOutcome};
+use crate::codec::packet::QoS;
 use crate::message::QueuedMessage;
 
+/// The options of the copy for one Subscription Identifier.
+#[derive(Clone, Copy, Debug)]
+pub struct SubscriptionCopy {
+    pub identifier: NonZeroU32,
+    /// The granted QoS.
+    pub qos: QoS,
+    /// Whether the copy keeps the message's retain flag.
+    pub keeps_retain: bool,
+}
+
+/// The copies of one message.
+#[derive(Clone, Debug)]
+pub(super) struct SubscriptionCopies(Vec<SubscriptionCopy>);
+
 impl Session {
-    /// Sends or queues the copies. Returns the result of the last one.
+    /// Returns whether a message with several Subscription Identifiers becomes a copy for each.
+    #[inline]
+    pub fn sends_each(&self) -> bool {
+        self.copies.is_some()
+    }
+
+    /// Sets the options of the next message's copies. With `None`, a message stays one copy. An identifier that has no options
+    /// here gets those of the whole delivery.
+    pub fn send_each_with(&mut self, copies: Option<Vec<SubscriptionCopy>>) {
+        self.copies = copies.map(|copies| Box::new(SubscriptionCopies(copies)));
+    }
+
+    /// Sends or queues the copies. Returns the result of the last one with the highest QoS, which decides what is stored.
     #[cold]
     pub(super) fn deliver_per_subscription(
         &mut self,
         frames: &mut PublishFrames<'_>,
         delivery: DeliveryOptions<'_>,
     ) -> SessionDeliveryOutcome {
-        distinct(delivery.identifiers).into_iter().fold(SessionDeliveryOutcome::Known, |_, it| {
-            self.take(frames, DeliveryOptions { identifiers: &[it], ..delivery })
-        })
+        let results = distinct(delivery.identifiers).into_iter().map(|identifier| {
+            let own = || self.copies.iter().flat_map(|it| &it.0).filter(|it| it.identifier == identifier);
+            let qos = own().map(|it| it.qos).max().unwrap_or(delivery.qos);
+            let retain = delivery.retain && own().map(|it| it.keeps_retain).max().unwrap_or(true);
+            (qos, self.take(frames, DeliveryOptions { qos, retain, identifiers: &[identifier], ..delivery }))
+        });
+        results.max_by_key(|(qos, _)| *qos).map_or(SessionDeliveryOutcome::Known, |(_, result)| result)
     }
 
     /// Queues a message, or its copies, whatever the limits say.
     pub(super) fn force_enqueue_copies(&mut self, queued: QueuedMessage) {
-        if !self.sends_each || queued.identifiers().len() < 2 {
+        if !self.sends_each() || queued.identifiers().len() < 2 {
             return self.queue.allocate().push(queued);
         }
         for identifier in distinct(queued.identifiers()) {

@@ -48,7 +48,7 @@ impl Session {
             outbox: _,
             resend: _,
             mountpoint: _,
-            sends_each: _,
+            copies: _,
             has_sent_exactly_once: _,
             // These are packed.
             elsewhere: _,

@@ -2,6 +2,7 @@
 //! [`TextFileKind`] of file has limits. Reading ends at a limit, so an endless pipe or device is refused like a long file.
 
 mod decoder;
+mod decomposed;
 mod expectation;
 mod kind;
 mod lines;
@@ -13,6 +14,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use decoder::TextFileDecoder;
+pub use decomposed::{decomposed_warning, first_decomposed_line, is_decomposed};
 pub use expectation::without_rust_type;
 pub use kind::TextFileKind;
 use kind::TextLimitMeter;

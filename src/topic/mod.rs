@@ -21,6 +21,8 @@ pub(crate) use filter_index::{FilterIndex, NodeId};
 #[doc(hidden)]
 pub use filter_list::LiveFilterList;
 pub use name::{Topic, TopicError};
+#[doc(hidden)]
+pub use share::allows_no_local;
 pub use share::{ShareName, SubscriptionFilter};
 
 #[cfg(test)]

@@ -129,3 +129,9 @@ impl Serialize for SubscriptionFilter {
         serializer.collect_str(self)
     }
 }
+
+/// Returns whether a filter, as a client writes it, may have No Local. A shared subscription must not [MQTT-3.8.3-4], and
+/// neither may a queue.
+pub fn allows_no_local(filter: &str) -> bool {
+    !["$share/", "$jobs/", "$queue/"].iter().any(|prefix| filter.starts_with(prefix))
+}

@@ -386,6 +386,28 @@ fn dev_emulates_a_named_network() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn dev_shows_loss_and_an_alarm_that_overtakes_a_backlog() {
+    let base = free_base(4);
+    let mut dev = Running::start(&["dev", "--nodes=2", "--traffic", &format!("--base-port={base}")]);
+    dev.line_with("The cluster is up:");
+    let http = format!("127.0.0.1:{}", base + 16_200);
+    wait_until("the office has subscribed", || output(&["routes", "--http", &http]).1.contains("office/1/"));
+    dev.types("lose 20");
+    wait_until("the loss shows", || {
+        let nodes = output(&["nodes", "--http", &http]).1;
+        nodes.lines().any(|line| line.contains(" quic ") && !line.contains(" 0 %"))
+    });
+    dev.types("network radio");
+    dev.line_with("the network has 150 kbit/s");
+    dev.types("cut 2");
+    dev.line_with("node2 has taken 400 log lines and then an urgent alarm");
+    dev.types("heal");
+    let alarm = dev.line_with("the alarm from node2 has arrived");
+    assert!(!alarm.contains("ahead of 0 "), "{alarm}");
+}
+
+#[test]
 fn nodes_do_not_outlive_a_dev_that_is_killed() {
     let base = free_base(1);
     let mut dev = Running::start(&["dev", "--nodes=1", &format!("--base-port={base}")]);
@@ -432,7 +454,7 @@ fn check_prints_every_setting_with_its_source_and_no_secret() {
              [[auto_subscribe]]\ntopic = \"a\"\n"
         ),
     );
-    let arguments = ["check", "--config", &file, "--max-qos=1"];
+    let arguments = ["check", "--all", "--config", &file, "--max-qos=1"];
     let (code, table, error) = output(&arguments);
     assert_eq!((code, error.as_str()), (Some(0), ""), "{table}");
     let row = |name: &str| {
@@ -461,13 +483,47 @@ fn check_prints_every_setting_with_its_source_and_no_secret() {
 }
 
 #[test]
+fn check_lists_the_given_settings_and_ends_with_a_verdict() {
+    let dir = TempDir::new("verdict");
+    let acl = dir.file("acl", "topic deny ku\u{308}che/#\ntopic readwrite #\n");
+    let (code, table, warning) = output(&["check", "--acl-file", &acl]);
+    let [_, given, verdict] = table.lines().collect::<Vec<_>>()[..] else { panic!("{table}") };
+    assert!(code == Some(0) && given.contains("acl_file"), "{table}");
+    assert!(verdict.starts_with("The configuration is valid, with 1 warning."), "{table}");
+    assert!(warning.contains("line 1 of the access rules has decomposed Unicode"), "{warning}");
+}
+
+#[test]
+fn passwd_warns_of_decomposed_unicode() {
+    let dir = TempDir::new("decomposed");
+    let file = dir.file("passwords", "");
+    assert_eq!(passwd(&[&file, "j\u{f6}rg"], "gr\u{fc}n\n"), (Some(0), String::new()));
+    let (code, said) = passwd(&[&file, "jo\u{308}rg"], "gru\u{308}n\n");
+    let warns = |what: &str| said.contains(&format!("{what} has decomposed Unicode"));
+    assert!(code == Some(0) && warns("the name") && warns("the password"), "{said}");
+    assert!(output(&["check", "--password-file", &file]).2.contains("in the password file has decomposed"));
+}
+
+#[test]
+fn a_local_time_is_refused_if_the_machine_lacks_its_zone() {
+    let refuses = |zone: &str, time: &str| {
+        let mut audit = command(&["audit", "--since", time, "--http", "127.0.0.1:0"]);
+        audit.env("TZ", zone);
+        said_by(audit).1.contains("lacks the time zone")
+    };
+    assert!(refuses("Europe/Atlantis", "2027-01-01 08:00") && refuses("Europe/Atlantis", "today"));
+    assert!(!refuses("Europe/Atlantis", "2027-01-01T08:00Z") && !refuses("Europe/Atlantis", "1h"));
+    assert!(!refuses("CET-1", "2027-01-01 08:00") && !refuses("UTC", "today"));
+}
+
+#[test]
 fn the_default_configuration_is_printed_and_accepted() {
     let (code, file, _) = output(&["check", "--print-default"]);
     assert_eq!((code, file.as_str()), (Some(0), include_str!("../../examples/rumormq.toml")));
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/rumormq.toml");
     let (code, table, error) = output(&["check", "--config", example]);
     assert_eq!(code, Some(0), "{error}");
-    assert!(table.lines().skip(1).all(|row| row.ends_with(" default")), "{table}");
+    assert_eq!(table, "The configuration is valid. --all also lists the defaults.\n");
 }
 
 #[test]

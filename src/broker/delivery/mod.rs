@@ -33,7 +33,7 @@ use crate::router::{CombinedSubscriptionOptions, MatchOptions, MatchedLocalSubsc
 use crate::rules::RuleEvent;
 use crate::session::frames::PublishFrames;
 use crate::session::{
-    DeliveryOptions, DropReason, LatestOnly, MessageSource, Session, SessionDeliveryOutcome,
+    DeliveryOptions, DropReason, LatestOnly, MessageSource, Session, SessionDeliveryOutcome, SubscriptionCopy,
 };
 use crate::topic::Topic;
 pub use corrector::MissedRetainedResender;
@@ -179,7 +179,7 @@ impl Deliverer {
         }
         let (state, application) = (&mut *guard, frames.application());
         if identifiers.len() > 1 {
-            self.apply_overlap_setting(client, state);
+            self.apply_overlap_setting(client, state, application.topic, identifiers, occasion);
         }
         let qos = application.qos.min(granted); // [MQTT-3.8.4-8], [MQTT-4.8.2-3]
         let (is_retained, retain) = (application.retain, application.retain && retain_as_published);
@@ -235,7 +235,7 @@ impl Deliverer {
                 begins_to_lose = state.record.note_outcome(unsent, batch.now);
                 // If overlapping subscriptions each get their own PUBLISH, one of these may have been sent.
                 let has_sent =
-                    state.session.sends_each && identifiers.len() > 1 && !state.session.outbox().is_empty();
+                    state.session.sends_each() && identifiers.len() > 1 && !state.session.outbox().is_empty();
                 if has_sent {
                     state.note_unsaved();
                 }
@@ -280,13 +280,31 @@ impl Deliverer {
         Err(DeliverySkipReason::Denied)
     }
 
-    /// Sets whether a session sends one PUBLISH for each overlapping subscription, as its listener is configured.
+    /// Sets whether a session sends one PUBLISH for each overlapping subscription, as its listener is configured, and the
+    /// options of each. A subscription without an identifier has no PUBLISH of its own, so its options count for all.
     #[cold]
-    fn apply_overlap_setting(&self, client: &Client, state: &mut ClientState) {
+    fn apply_overlap_setting(
+        &self,
+        client: &Client,
+        state: &mut ClientState,
+        topic: Topic<'_>,
+        identifiers: &[NonZeroU32],
+        cause: DeliveryCause<'_>,
+    ) {
         let limits = self.context.limits_on(state.record.identity.scope().map(|it| &*it.listener));
-        state.session.sends_each = limits.capabilities.overlapping_subscriptions
-            == OverlappingSubscriptions::Each
+        let sends_each = limits.capabilities.overlapping_subscriptions == OverlappingSubscriptions::Each
             && priority_lane_of_client(client.id()).is_none();
+        let copies = state.record.subscriptions.iter().flat_map(|(subscription, options)| {
+            let is_matched = options.identifier.is_none_or(|it| identifiers.contains(&it))
+                && subscription.share.is_none()
+                && subscription.filter.matches(topic);
+            let keeps_retain = options.retain_as_published || matches!(cause, DeliveryCause::Retained);
+            let own = if options.identifier.is_some() { options.identifier.as_slice() } else { identifiers };
+            let own = own.iter().take_while(move |_| is_matched);
+            own.map(move |&identifier| SubscriptionCopy { identifier, qos: options.qos, keeps_retain })
+        });
+        let copies = sends_each.then(|| copies.collect());
+        state.session.send_each_with(copies);
     }
 
     /// Like [`deliver_copy`], for a live publish to a sleeper: an offline session that is packed to save memory. The

@@ -5,6 +5,7 @@
 //! `node::histories` does that, with a task for each [`HistoryReader`].
 
 mod answering;
+mod declarations;
 mod readers;
 mod redating;
 mod retention;
@@ -23,7 +24,7 @@ use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::BrokerStorage;
 use crate::codec::packet::QoS;
-use crate::history::{History, HistoryConfig};
+use crate::history::History;
 use crate::machine::clock;
 use crate::message::ApplicationMessage;
 use crate::router::Router;
@@ -43,6 +44,7 @@ pub struct Histories {
     has_new_readers: Notify,
     /// Notified when histories are declared.
     declared: Notify,
+    former: Mutex<declarations::FormerDeclarations>,
     /// The damaged blocks whose loss was already reported.
     announced: Mutex<BTreeSet<u64>>,
     redating: Mutex<Option<redating::HistoryTimestampRepair>>,
@@ -66,22 +68,11 @@ impl Histories {
             new_readers: Mutex::default(),
             has_new_readers: Notify::new(),
             declared: Notify::new(),
+            former: Mutex::default(),
             announced: Mutex::default(),
             redating: Mutex::default(),
             reprieves: Mutex::default(),
             room: room::HistoryStorageUsage::default(),
-        }
-    }
-
-    /// Replaces the declared histories.
-    pub fn declare(&self, configs: &[HistoryConfig]) {
-        let declare = |config: &HistoryConfig| {
-            let counts = self.router.history(&config.name).map(|it| it.counts.clone()).unwrap_or_default();
-            Arc::new(History { config: config.clone(), counts })
-        };
-        if !self.router.histories().iter().map(|it| &it.config).eq(configs) {
-            self.router.replace_histories(configs.iter().map(declare).collect());
-            self.declared.notify_one();
         }
     }
 

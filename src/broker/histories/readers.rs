@@ -113,13 +113,12 @@ impl Histories {
         let invalid = |reason: &str| (ReasonCode::TopicFilterInvalid, reason.to_owned());
         let request = ReplayRequest::parse(filter.as_str())
             .ok_or(invalid("write $replay/NAME/FROM/FILTER, such as $replay/farm/1h/farm/#"))?;
-        let start =
-            request.start(offset, self.now(), &jiff::tz::TimeZone::system()).map_err(|why| invalid(&why))?;
+        let start = request.start(offset, self.now(), &clock::time_zone()).map_err(|why| invalid(&why))?;
         let history = self.router.history(request.history);
         let history = history.ok_or(invalid("there is no such history: `rumormq history` has the names"))?;
         let state = client.lock();
         let whole = request.whole_filter(state.record.identity.mountpoint());
-        if !whole.is_some_and(|whole| whole.overlaps(&history.config.filter)) {
+        if !whole.is_some_and(|whole| self.has_recorded_within(&history.config, &whole)) {
             return Err(invalid("the history records no topic that this filter matches"));
         }
         let readers: u64 = self.router.histories().iter().map(|it| it.counts.readers.load(Relaxed)).sum();
@@ -261,6 +260,9 @@ impl Histories {
                     if state.session.negotiated().is_some_and(|it| it.version == ProtocolVersion::V500) {
                         text.clear();
                         let _ = write!(text, "{stamp}");
+                        // Readers resume from `ts`, and their libraries keep either the first or the last of a name.
+                        let own = properties.user_properties.iter_mut().filter(|(name, _)| *name == "ts");
+                        own.for_each(|(name, _)| *name = "publisher-ts");
                         properties.user_properties.push(("ts", &text));
                     }
                     let message = ApplicationMessage {

@@ -40,7 +40,7 @@ pub(super) struct HistoryPartSize {
 #[derive(Default)]
 pub(super) struct RetentionExtensions {
     /// Since when this process has had records of each history that is not declared.
-    undeclared: BTreeMap<Arc<str>, Instant>,
+    pub undeclared: BTreeMap<Arc<str>, Instant>,
     /// The node's apparent downtime, which may be due to a wrong clock, and when it begins to count towards records'
     /// age.
     downtime: Option<(Duration, Instant)>,

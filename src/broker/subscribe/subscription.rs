@@ -217,6 +217,11 @@ impl SubscriptionManager {
             );
             return Err(ReasonCode::TopicFilterInvalid);
         }
+        // A job goes to one worker, whichever client has published it. [MQTT-3.8.3-4] says the same of `$share/`.
+        if options.no_local && filter.queue().is_some() && subscribed.packet_id.is_some() {
+            self.explain_refusal(subscribed, text, "a queue is read without No Local".to_owned());
+            return Err(ReasonCode::TopicFilterInvalid);
+        }
         if filter.filter.levels().count() > limits.max_filter_levels {
             return Err(ReasonCode::TopicFilterInvalid);
         }

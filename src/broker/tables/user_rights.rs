@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use parking_lot::{Mutex, RwLock};
 
 use super::catalog::{ClusterTableRow, Imported};
-use super::users::USER_KEY_PREFIX;
+use super::users::{SavedUser, USER_KEY_PREFIX};
 use super::{ClusterTables, UserRefused};
 use crate::access::Roles;
 use crate::access::acl::{deny_only_role_name, is_role_name};
@@ -247,6 +247,37 @@ impl UserRightsTable {
 }
 
 impl UserEdit {
+    /// Returns the password or the right that a row of a backup gives a user. Returns `None` for any other row.
+    pub fn of_backup_row(key: &str, value: &str) -> Option<UserEdit> {
+        let of = |name: &str| UserEdit { name: name.to_owned(), ..UserEdit::default() };
+        if let Some(name) = key.strip_prefix(USER_KEY_PREFIX) {
+            return Some(UserEdit {
+                verifiers: serde_json::from_str::<SavedUser>(value).ok()?.verifiers,
+                ..of(name)
+            });
+        }
+        match split(key).filter(|_| !value.is_empty())? {
+            (USER_ROLES_KEY_SEGMENT, name) => {
+                Some(UserEdit { roles: serde_json::from_str(value).ok(), ..of(name) })
+            }
+            (USER_DISABLED_KEY_SEGMENT, name) => Some(UserEdit { disabled: Some(true), ..of(name) }),
+            (USER_MAX_CONNECTIONS_KEY_SEGMENT, name) => {
+                Some(UserEdit { max_connections: value.parse().ok(), ..of(name) })
+            }
+            _ => None,
+        }
+    }
+
+    /// Adds the changes of another edit that this one does not make itself.
+    pub fn merge(&mut self, other: UserEdit) {
+        if self.verifiers.is_empty() {
+            self.verifiers = other.verifiers;
+        }
+        self.roles = self.roles.take().or(other.roles);
+        self.disabled = self.disabled.or(other.disabled);
+        self.max_connections = self.max_connections.or(other.max_connections);
+    }
+
     /// Returns whether the edit changes more than the password.
     pub fn changes_rights(&self) -> bool {
         self.roles.is_some() || self.disabled.is_some() || self.max_connections.is_some()

@@ -22,9 +22,9 @@ pub(super) struct UserTable {
 
 /// The value of a user in the replicated set.
 #[derive(Serialize, Deserialize)]
-struct SavedUser {
+pub(super) struct SavedUser {
     /// The user's password hashes, in the format of a password file.
-    verifiers: Vec<String>,
+    pub verifiers: Vec<String>,
 }
 
 /// The reason why a user is not added.

@@ -9,6 +9,7 @@ use clap::Args;
 
 use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use super::file::{BackupEntryCounts, BackupReader, BackupSummary};
+use super::removed_users::BackedUpUsers;
 use crate::admin::view::{ImportedView, RestoredView};
 use crate::cli::client::{NodeApiEndpoint, parse_api_response};
 use crate::cli::failure::CommandFailure;
@@ -26,6 +27,9 @@ pub(in crate::cli) struct ImportBackupArgs {
     /// Import an incomplete or damaged backup up to its first bad line. The command still exits with an error
     #[arg(long)]
     partial: bool,
+    /// Add a user of the backup again that was removed since; may be repeated. The audit log has this as a new grant
+    #[arg(long, value_name = "NAME", conflicts_with = "check")]
+    restore_user: Vec<String>,
     #[command(flatten)]
     target: NodeApiEndpoint,
 }
@@ -78,6 +82,7 @@ impl ImportBackupArgs {
             None => "No line before is imported".to_owned(),
         };
         let unread = |error, all| CommandFailure::Usage(format!("{path}: {error}. {}", so_far(all)));
+        let mut users = BackedUpUsers::new(&self.restore_user);
         while let Some(page) = reader.next_page().map_err(|error| unread(error, all))? {
             let answer =
                 self.target.post_with_extra_timeout("/api/v1/restore", &page, BACKUP_PAGE_EXTRA_TIMEOUT);
@@ -91,6 +96,9 @@ impl ImportBackupArgs {
                     failure if all.is_some() => CommandFailure::Usage(format!("{failure}. {}", so_far(all))),
                     failure => failure,
                 })?;
+            if restored.access + restored.access_kept > 0 {
+                users.add_page(&page);
+            }
             replaced += sessions_replaced.unwrap_or(restored.sessions_kept);
             add_page_to_restore_totals(all.get_or_insert_default(), restored);
         }
@@ -101,7 +109,8 @@ impl ImportBackupArgs {
                  get them, kick and ban these clients, and import again"
             ));
         }
-        print(&report(all.unwrap_or_default()))
+        print(&report(all.unwrap_or_default()))?;
+        users.finish(&self.target)
     }
 
     fn print_backup_notes(&self, summary: &BackupSummary) {

@@ -4,6 +4,7 @@
 mod export;
 mod file;
 mod import;
+mod removed_users;
 mod sessions;
 mod source;
 #[cfg(test)]

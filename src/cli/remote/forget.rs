@@ -1,5 +1,6 @@
 //! `rumormq forget`: ends the wait for a node that will not come back.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use clap::Args;
@@ -17,7 +18,7 @@ const FORGET_WAIT_SECS_MAX: u32 = 3600;
 /// Arguments of `rumormq forget`.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct ForgetNodeArgs {
-    /// The member's name, as `rumormq nodes` shows it
+    /// The member's name, as `rumormq nodes` shows it; the part before the @ is enough if it is unique
     #[arg(value_name = "NODE", required_unless_present = "site")]
     member: Option<String>,
     /// Forget all nodes of this other site
@@ -32,16 +33,34 @@ pub(in crate::cli) struct ForgetNodeArgs {
 
 impl ForgetNodeArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
-        if let Some(member) = self.member.as_ref().filter(|_| self.wait) {
-            return self.forget_when_gone(member);
-        }
-        let Some(name) = &self.site else { return self.member.iter().try_for_each(|it| self.forget(it)) };
+        let Some(name) = &self.site else {
+            let member = self.whole_name(self.member.as_deref().unwrap_or_default())?;
+            return if self.wait { self.forget_when_gone(&member) } else { self.forget(&member) };
+        };
         let SitesView { sites, .. } = parse_api_response(&self.client.ask(SITES_API_PATH, &[])?)?;
         match sites.iter().find(|site| site.name == *name) {
             Some(site) if site.line.is_none() => site.members.iter().try_for_each(|it| self.forget(it)),
             Some(_) => Err(CommandFailure::Answer(format!("the site {name} is there: have its nodes leave"))),
             None => Err(CommandFailure::Answer(format!(
                 "the node knows no other site {name:?}: see `rumormq sites`"
+            ))),
+        }
+    }
+
+    /// Returns the name of the member that a name without a host stands for. Any other name stays as it is.
+    fn whole_name(&self, given: &str) -> Result<String, CommandFailure> {
+        if given.contains('@') {
+            return Ok(given.to_owned());
+        }
+        let ClusterView { members, .. } = parse_api_response(&self.client.ask("/api/v1/cluster", &[])?)?;
+        let names = members.into_iter().filter(|it| it.state != MemberState::Left).map(|it| it.name);
+        let found = BTreeSet::from_iter(names.filter(|name| name.split('@').next() == Some(given)));
+        match &Vec::from_iter(found)[..] {
+            [] => Ok(given.to_owned()),
+            [name] => Ok(name.clone()),
+            names => Err(CommandFailure::Usage(format!(
+                "{given} may be {}: give the whole name",
+                names.join(" or ")
             ))),
         }
     }

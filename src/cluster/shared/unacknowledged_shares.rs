@@ -16,7 +16,7 @@ use crate::topic::SubscriptionFilter;
 #[derive(Debug, Default)]
 pub struct UnackedSharedMessages {
     held: BTreeMap<IncarnationId, SharedMessagesOnNode>,
-    last_replica: u64,
+    last_copy: u64,
     bytes: usize,
     /// The messages that need another member, and whose copies were dropped.
     lost: Vec<Uncopied>,
@@ -46,9 +46,9 @@ pub struct GroupLoad {
 impl UnackedSharedMessages {
     /// Keeps a copy of a message that `holder` gets. Returns the number of the copy.
     pub fn keep(&mut self, kept: SharedMessage, holder: &IncarnationId) -> u64 {
-        self.last_replica += 1;
-        self.insert(holder, self.last_replica, kept);
-        self.last_replica
+        self.last_copy += 1;
+        self.insert(holder, self.last_copy, kept);
+        self.last_copy
     }
 
     /// Handles the report of `holder` on the message with the number `copy`. Removes and returns the copy, unless there
@@ -113,7 +113,7 @@ impl UnackedSharedMessages {
     /// message is [lost](UnackedSharedMessages::take_lost) if the node that has it fails, or returns it.
     pub fn drop_oldest(&mut self) -> bool {
         let firsts = self.held.values_mut().filter_map(|held| Some((*held.copies.keys().next()?, held)));
-        let oldest = firsts.min_by_key(|(copy, _)| *copy).filter(|(copy, _)| *copy < self.last_replica);
+        let oldest = firsts.min_by_key(|(copy, _)| *copy).filter(|(copy, _)| *copy < self.last_copy);
         let Some((copy, held)) = oldest else { return false };
         let kept = held.remove(copy).expect("it is the holder's first copy");
         self.bytes -= kept.entry.size();

@@ -3,6 +3,8 @@
 use std::fmt;
 use std::io::{self, Read};
 use std::net::{IpAddr, SocketAddr};
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Once, Weak};
 
 use socket2::{Domain, Protocol, SockRef, Socket, Type};
@@ -106,6 +108,7 @@ impl SocketControl {
             |socket: &Socket| socket.local_addr().ok()?.as_socket().zip(socket.peer_addr().ok()?.as_socket());
         let (ends, simulated) =
             (self.0.as_ref().filter(|_| cfg!(target_os = "linux")).and_then(ends), self.1.clone());
+        self.0.iter().zip(ends).for_each(|(socket, ends)| warn_once_without_packet_counts(socket, ends));
         PacketCount::new(move || match ends {
             Some((local, remote)) => tcp_sent_packets(local, remote),
             None => Some(simulated.as_ref()?.upgrade()?.packets()),
@@ -136,22 +139,33 @@ impl fmt::Debug for PacketCount {
     }
 }
 
+/// Warns if the system counts no packets for the first connection that stays open while it is asked.
+fn warn_once_without_packet_counts(socket: &Socket, ends: (SocketAddr, SocketAddr)) {
+    static IS_KNOWN: AtomicBool = AtomicBool::new(false);
+    if !IS_KNOWN.load(Relaxed)
+        && let Some(counts) = counts_packets(socket, ends)
+        && !IS_KNOWN.swap(true, Relaxed)
+        && !counts
+    {
+        tracing::warn!(
+            "links and WAN links cannot count their lost packets, so no link changes to QUIC by itself: load the kernel's module \
+             tcp_diag, allow AF_NETLINK (RestrictAddressFamilies= of systemd), or set --cluster-transport"
+        );
+    }
+}
+
+/// Returns whether the system counts the packets of a connection, or `None` if the connection has ended. A kernel without
+/// `tcp_diag` answers as if there were no such connection.
+fn counts_packets(socket: &Socket, (local, remote): (SocketAddr, SocketAddr)) -> Option<bool> {
+    let counts = tcp_sent_packets(local, remote).is_some();
+    (counts || socket.peer_addr().is_ok()).then_some(counts)
+}
+
 /// Returns the packets that a TCP connection has sent. It asks Linux's `sock_diag`, because `TCP_INFO` has no safe interface.
 fn tcp_sent_packets(local: SocketAddr, remote: SocketAddr) -> Option<SentPackets> {
     const NETLINK: (i32, i32) = (16, 4);
     const TCP_INFO: u16 = 2;
-    let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1)));
-    let warn = |error: &io::Error| {
-        static WARNED: Once = Once::new();
-        WARNED.call_once(|| {
-                tracing::warn!(
-                    %error,
-                    "links and WAN links cannot count their lost packets, so no link changes to QUIC by itself: allow AF_NETLINK \
-                     (RestrictAddressFamilies= of systemd), or set --cluster-transport"
-                );
-            });
-    };
-    let diag = diag.inspect_err(warn).ok()?;
+    let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1))).ok()?;
     diag.set_nonblocking(true).and_then(|()| diag.send(&sock_diag_tcp_info_request(local, remote))).ok()?;
     let mut answer = [0; 2048];
     let length = (&diag).read(&mut answer).ok()?;
@@ -185,4 +199,22 @@ fn sock_diag_tcp_info_request(local: SocketAddr, remote: SocketAddr) -> Vec<u8> 
     let what = [if local.is_ipv4() { 2 } else { 10 }, 6, 2, 0, 0xff, 0xff, 0xff, 0xff];
     let ports = [local.port().to_be_bytes(), remote.port().to_be_bytes()].concat();
     [&head[..], &what, &ports, &address(local), &address(remote), &[0; 4], &[0xff; 8]].concat()
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::net::{Ipv4Addr, UdpSocket};
+
+    use super::*;
+
+    /// The kernel has no TCP counters for a UDP socket, and says so with the error of a missing `tcp_diag`.
+    #[test]
+    fn an_open_connection_without_counters_is_told_from_one_that_has_ended() {
+        let socket = Socket::from(UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap());
+        let own = socket.local_addr().unwrap();
+        let ends = (own.as_socket().unwrap(), own.as_socket().unwrap());
+        assert_eq!(counts_packets(&socket, ends), None);
+        socket.connect(&own).unwrap();
+        assert_eq!(counts_packets(&socket, ends), Some(false));
+    }
 }

@@ -170,6 +170,14 @@ impl ConfigApplier {
             .ok_or_else(|| format!("there is no sink {name}"))
     }
 
+    /// Tells the broker the filters that histories had in the revisions from before this process.
+    fn note_former_history_filters(&self) {
+        let kept = self.broker.tables.kept_revisions();
+        for revision in kept.iter().skip(1).rev().filter(|it| it.text.contains("history")) {
+            self.broker.histories.note_filters(CommonConfig::parse("", &revision.text).0.histories());
+        }
+    }
+
     /// Puts the latest revision into force, with a new configuration of the node if there is one. It may take a while.
     pub fn update(&self, own: Option<Config>) {
         let mut services = self.authentication.lock();
@@ -187,6 +195,9 @@ impl ConfigApplier {
         self.postpone_retention_changes(config);
         self.sinks.get().inspect(|sinks| sinks.replace(&config.rule, &config.sink));
         self.broker.queues.declare(&config.queue);
+        if former.revision.is_none() {
+            self.note_former_history_filters();
+        }
         self.broker.histories.declare(&config.history);
         self.broker.tables.replace_grants(&config.grant);
         self.broker.replace_topic_classes(&config.urgent, &config.latest_only);

@@ -135,10 +135,21 @@ fn a_leave_needs_the_token() {
     let http = http(&node);
     let (code, says) = rumormq(&["leave", "--http", &http]);
     assert_eq!(code, Some(1), "{says}");
-    assert!(says.contains("401"), "{says}");
+    assert!(says.contains("401") && says.contains("RUMORMQ_CONFIG"), "{says}");
     let (code, says) = rumormq(&["leave", "--http", &http, "--http-token-file", &file(&wrong)]);
     assert_eq!(code, Some(1), "{says}");
     let (code, says) = rumormq(&["leave", "--http", &http, "--json", "--http-token-file", &file(&right)]);
     assert_eq!((code, says.as_str()), (Some(0), "{\"node\":\"n1@127.0.0.1\"}\n"));
     assert_eq!(node.wait().code(), Some(0));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_member_is_forgotten_by_the_name_that_the_console_shows() {
+    let mut nodes = start_cluster(2);
+    nodes[1].kill();
+    let forget = || crate::restart::backup::rumormq(&nodes[0], &["forget", "n2"]);
+    awaits("it is forgotten", PATIENCE, || {
+        String::from_utf8_lossy(&forget().stdout).starts_with("n2@127.0.0.1 is forgotten")
+    });
 }

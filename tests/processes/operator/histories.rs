@@ -271,3 +271,47 @@ fn the_commands_name_what_they_delete_or_leave_out() {
     has(&["history", "farm"], "gap: records between");
     assert_eq!(payloads(&nodes[0], &[]), ["new"]);
 }
+
+#[test]
+fn a_publishers_own_ts_does_not_hide_the_time_of_the_record() {
+    let directory = Directory::new("history-ts");
+    let nodes = start(&directory, 1, FARM);
+    let properties = PropertySet { user_properties: vec![("ts", "noon")], ..PropertySet::EMPTY }.into();
+    let message = rumormq::codec::packet::Publish { properties, ..publish(1, Q1, "farm/a", "1") };
+    Client::connect(nodes[0].mqtt_addr(), connect("sensor")).publishes(message);
+    let at = &nodes[0].call("GET", "/api/v1/histories/farm/messages?last=1", "").1["messages"][0]["at_us"];
+    let mut client = reader(&nodes[0], connect("reader"), "$history/farm/earliest/#");
+    client.gets(&format!("PUBLISH 1 q1 farm/a 1 publisher-ts:noon ts:{at}"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn records_are_read_under_a_former_filter_also_after_a_restart() {
+    let directory = Directory::new("history-former-filter");
+    let mut node = start(&directory, 1, FARM).remove(0);
+    send(&node, &[("farm/a", "old")]);
+    apply(&node, &FARM.replace("farm/#", "ranch/#"));
+    let reads =
+        |node: &Process| take(&mut reader(node, connect("reader"), "$history/farm/earliest/farm/#"), 1);
+    assert_eq!(reads(&node), ["farm/a old"]);
+    node.kill();
+    node.restart();
+    assert_eq!(reads(&node), ["farm/a old"]);
+}
+
+#[test]
+fn a_history_that_was_removed_for_a_while_has_a_gap() {
+    let directory = Directory::new("history-removed-gap");
+    let node = start(&directory, 1, FARM).remove(0);
+    send(&node, &[("farm/a", "before")]);
+    apply(&node, "");
+    send(&node, &[("farm/a", "unrecorded")]);
+    apply(&node, FARM);
+    send(&node, &[("farm/a", "after")]);
+    let got = take(&mut reader(&node, connect("reader"), "$history/farm/earliest/#"), 3);
+    assert!(
+        got[0] == "farm/a before" && got[1].starts_with("$history/farm/gap ") && got[2] == "farm/a after",
+        "{got:?}"
+    );
+    assert_eq!(payloads(&node, &[]), ["before", "after"]);
+}

@@ -202,3 +202,16 @@ fn a_dead_letter_does_not_expire() {
         matches!(frame.packet(), Packet::Publish(job) if job.properties.message_expiry_interval_secs.is_none())
     );
 }
+
+#[test]
+fn a_worker_with_no_local_is_refused() {
+    let (files, node) = (Directory::new("queues-no-local"), Launch::new("n1").start());
+    apply(&files, &node, QUEUE);
+    let no_local = rumormq::codec::packet::SubscriptionOptions { no_local: true, ..options(Q1) };
+    let mut client = Client::connect(node.mqtt_addr(), connect("worker"));
+    client.sends(Packet::Subscribe(support::client::subscribe(1, &[("$jobs/q/#", no_local)])));
+    let frame = client.frame().expect("a SUBACK");
+    let Packet::SubAck(answer) = frame.packet() else { panic!("no SUBACK") };
+    assert_eq!(answer.reasons[..], [ReasonCode::TopicFilterInvalid]);
+    assert!(answer.properties.reason_string.is_some_and(|it| it.contains("No Local")), "{answer:?}");
+}

@@ -280,3 +280,33 @@ fn an_export_needs_the_http_port_of_one_node_only() {
     let frame = subscriber.frame().expect("a message");
     assert!(matches!(frame.packet(), Packet::Publish(it) if it.payload == large.as_bytes()));
 }
+
+#[test]
+fn an_import_names_a_removed_user_and_adds_it_again_on_request() {
+    let dir = DataDir::new("removed-user");
+    std::fs::create_dir_all(&dir.0).expect("a directory");
+    let [file, passwords] = ["backup", "passwords"].map(|name| dir.0.join(name).display().to_string());
+    std::fs::write(&passwords, "").expect("a file");
+    let node = Launch::new("n1").flag("--password-file", &passwords).start();
+    for name in ["ann", "bob", "cat"] {
+        let user =
+            format!(r#"{{"name": "{name}", "password": "secret", "roles": ["crew"], "max_connections": 2}}"#);
+        assert_eq!(node.call("POST", "/api/v1/users", &user).0, 200);
+    }
+    let users = || node.call("GET", "/api/v1/users", "").1["users"].as_array().cloned().expect("a list");
+    let before = users();
+    succeeds(&rumormq(&node, &["export", &file]), &[]);
+    ["ann", "bob"].iter().for_each(|name| succeeds(&rumormq(&node, &["users", "remove", name]), &[]));
+
+    succeeds(
+        &rumormq(&node, &["import", "backup", &file]),
+        &[r#"stay removed: "ann", "bob"; --restore-user"#],
+    );
+    assert_eq!(users(), before[2..]);
+    fails(&rumormq(&node, &["import", "backup", &file, "--restore-user=dan"]), &["no user \"dan\""]);
+    let restored = rumormq(&node, &["import", "backup", &file, "--restore-user=ann"]);
+    succeeds(&restored, &["ann is added again", r#"stay removed: "bob";"#]);
+    assert_eq!(users(), [before[0].clone(), before[2].clone()]);
+    let latest = node.call("GET", "/api/v1/audit?limit=1", "").1.to_string();
+    assert!(latest.contains("ann") && latest.contains("a new password"), "{latest}");
+}

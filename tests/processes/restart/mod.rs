@@ -3,7 +3,7 @@
 //! `cargo test --test processes restart:: -- --ignored` runs the slow tests and the long variants.
 
 mod backlogs;
-mod backup;
+pub mod backup;
 mod crash_loop;
 mod full_disk;
 mod interval;

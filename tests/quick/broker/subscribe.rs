@@ -1,6 +1,6 @@
 //! SUBSCRIBE and UNSUBSCRIBE.
 
-use rumormq::broker::Limits;
+use rumormq::broker::{Capabilities, Limits, OverlappingSubscriptions};
 use rumormq::codec::packet::{Packet, Publish, SubscriptionOptions};
 use support::client::{
     Client, Q0, Q1, Q2, V311, ack, lasting, options, publish, subscribe, subscribe_as, unsubscribe,
@@ -50,6 +50,23 @@ fn overlapping_filters_give_one_copy_with_all_identifiers() {
     client.subscribes(&[("+/b", options(Q0))], "0x00");
     node.connect("p").publishes(publish(1, Q2, "a/b", "x"));
     client.gets("PUBLISH 1 q2 a/b x id=3 id=4 id=268435455");
+    client.waits();
+}
+
+#[test]
+fn a_copy_for_each_subscription_has_that_subscriptions_options() {
+    let capabilities =
+        Capabilities { overlapping_subscriptions: OverlappingSubscriptions::Each, ..Capabilities::default() };
+    let node = Node::with(Limits { capabilities, ..Limits::default() });
+    let mut client = node.connect_with(lasting("c", 100));
+    let kept = SubscriptionOptions { retain_as_published: true, ..options(Q2) };
+    client.sends(Packet::Subscribe(subscribe_as(1, "a/#", kept)));
+    client.gets("SUBACK 1 0x02");
+    client.sends(Packet::Subscribe(subscribe_as(2, "a/+", options(Q0))));
+    client.gets("SUBACK 1 0x00");
+    node.connect("p").publishes(Publish { retain: true, ..publish(1, Q2, "a/b", "x") });
+    client.gets("PUBLISH 1 q2 a/b x retain id=1");
+    client.gets("PUBLISH q0 a/b x id=2");
     client.waits();
 }
 

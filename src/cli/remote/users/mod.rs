@@ -14,8 +14,7 @@ use crate::admin::view::{
 };
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::passwd::verifiers;
-use crate::cli::passwd::verifiers_of;
+use crate::cli::passwd::{verifiers, verifiers_of, warn_if_decomposed};
 use crate::cli::table::TextTable;
 use crate::text_file::{self, TextFileKind};
 
@@ -134,6 +133,7 @@ impl AddUserArgs {
             );
         };
         check_name(&name).map_err(|error| CommandFailure::Usage(error.to_string()))?;
+        warn_if_decomposed("the name", &name);
         let body = self.client.target.post(
             USERS_API_PATH,
             &serialize_api_response(&UserChange { name, verifiers: verifiers(self.scram)?, ..change })?,
@@ -155,6 +155,7 @@ impl UserRightsArgs {
 
 impl UserNamesArgs {
     fn change(self, change: &UserChange, state: &str) -> Result<(), CommandFailure> {
+        self.names.iter().for_each(|name| warn_if_decomposed(&format!("the name {name}"), name));
         send_user_changes(
             &self.client,
             self.names.into_iter().map(|name| UserChange { name, ..change.clone() }).collect(),
@@ -168,6 +169,10 @@ fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Comman
     let text = text_file::read(path, TextFileKind::PASSWORDS)
         .map_err(|error| CommandFailure::File { path: path.to_owned(), error })?;
     let wrong = |error: String| CommandFailure::Usage(format!("{}: {error}", path.display()));
+    if let Some(line) = text_file::first_decomposed_line(&text) {
+        let what = format!("line {line} of {}", path.display());
+        print_to_stderr(&format!("rumormq: {}", text_file::decomposed_warning(&what)));
+    }
     if spreadsheet::is_user_csv(&text) {
         let (mut users, unused) = spreadsheet::parse_user_csv(&text, given).map_err(wrong)?;
         unused

@@ -47,6 +47,9 @@ pub(super) fn parse_user_csv(
         .find(|line| has_headings(line.split(CSV_SEPARATORS)))
         .ok_or(MISSING_CSV_HEADINGS_ERROR)?;
     let separator = CSV_SEPARATORS.into_iter().max_by_key(|it| first.matches(*it).count()).unwrap_or(',');
+    // A file that is typed by hand has a blank after each separator, also in its headings.
+    let unpadded = first.contains(&format!("{separator} ")).then(|| without_padding(text, separator));
+    let text = unpadded.as_deref().unwrap_or(text);
     let reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
@@ -88,6 +91,22 @@ pub(super) fn parse_user_csv(
     }
 }
 
+/// Removes the blanks that follow a separator, except within quotation marks.
+fn without_padding(text: &str, separator: char) -> String {
+    let (mut is_quoted, mut begins_cell, mut may_quote) = (false, false, true);
+    let is_kept = |sign: &char| {
+        if begins_cell && *sign == ' ' {
+            return false;
+        }
+        let is_quote = *sign == '"' && (is_quoted || may_quote);
+        is_quoted ^= is_quote;
+        begins_cell = !is_quoted && *sign == separator;
+        may_quote = begins_cell || is_quote || *sign == '\n';
+        true
+    };
+    text.chars().filter(is_kept).collect()
+}
+
 fn user_of(
     [name, password, roles, limit]: [&str; 4],
     given: &UserChange,
@@ -121,4 +140,20 @@ fn user_of(
 
 fn whole_number<T: TryFrom<u64>>(cell: &str) -> Option<T> {
     Unit::Count.parse(cell.strip_suffix(".0").unwrap_or(cell))?.try_into().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn blanks_after_separators_are_padding_if_the_headings_have_them() {
+        let text = "name, password, roles\nann, s\"t, \"sensor, display\"\nbob,  \"a, \"\"b\", \n";
+        let (users, unused) = parse_user_csv(text, &UserChange::default()).unwrap();
+        let passwords = Vec::from_iter(users.iter().map(|it| (&*it.name, it.password.as_deref())));
+        assert_eq!((passwords, unused), (vec![("ann", Some("s\"t")), ("bob", Some("a, \"b"))], vec![]));
+        assert_eq!(users[0].roles, Some(vec!["sensor".to_owned(), "display".to_owned()]));
+        let refused = parse_user_csv("name,password\nann, secret\n", &UserChange::default()).err();
+        assert!(refused.is_some_and(|it| it.contains("begins or ends with a blank")));
+    }
 }
