@@ -6,7 +6,8 @@ use std::sync::LazyLock;
 
 static TARGET: LazyLock<fn(&[u8])> = LazyLock::new(|| {
     let name = std::env::var("TARGET").expect("TARGET names a function, see fuzz/run");
-    let mut all = rumormq::fuzz::TARGETS.iter().chain(rumormq_gossip::fuzz::TARGETS);
+    let crates = [rumormq::cli::fuzz::TARGETS, rumormq::fuzz::TARGETS, rumormq_base::fuzz::TARGETS];
+    let mut all = crates.into_iter().flatten().chain(rumormq_gossip::fuzz::TARGETS);
     all.find(|(known, _)| *known == name).unwrap_or_else(|| panic!("no target {name}")).1
 });
 

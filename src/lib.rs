@@ -72,6 +72,9 @@
 //
 //   gossip       (crate rumormq_gossip) replicated OR-set, membership, anti-entropy; it does not know MQTT
 //
+// The code is three crates, so that the compiler needs less memory at a time. `cli` and `bench` belong to the command
+// (`main.rs`). `router` and the modules below it are in `src/base`. Paths such as `crate::store` work in all three.
+//
 // The cluster calls the broker above it through the trait `cluster::host::Host`, and `admin` calls the node above it
 // through `admin::NodeView`.
 //
@@ -80,82 +83,38 @@
 // `session`, `router`, `rules` and `codec` use no clock, socket, task or randomness: `now` is an argument.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
-#![cfg_attr(not(feature = "cli"), allow(dead_code, unused_imports, reason = "the command uses the rest"))]
 
-#[doc(hidden)]
-pub mod access;
 pub mod admin;
-#[doc(hidden)]
-pub mod backlog;
-#[doc(hidden)]
-pub mod backoff;
-#[cfg(feature = "cli")]
-#[doc(hidden)]
-#[allow(clippy::disallowed_methods, reason = "it is no part of a node")]
-pub mod bench;
+// The fuzzer links only libraries, so for it the library also has the command's modules.
+#[cfg(fuzzing)]
+mod bench;
 #[doc(hidden)]
 pub mod bridge;
 #[doc(hidden)]
 pub mod broker;
-#[cfg(feature = "cli")]
-#[doc(hidden)]
-#[allow(clippy::disallowed_methods, reason = "it is no part of a node")]
+#[cfg(fuzzing)]
 pub mod cli;
 #[doc(hidden)]
 pub mod cluster;
-pub mod codec;
 pub mod config;
-#[doc(hidden)]
-pub mod custody;
 #[doc(hidden)]
 pub mod edge;
 #[doc(hidden)]
 pub mod emulation;
-#[doc(hidden)]
-pub mod expiring_map;
 #[cfg(any(test, fuzzing))]
 #[doc(hidden)]
 pub mod fuzz;
 #[doc(hidden)]
-pub mod history;
-#[doc(hidden)]
-pub mod http_client;
-#[doc(hidden)]
-pub mod log_throttle;
-#[doc(hidden)]
-pub mod machine;
-#[doc(hidden)]
-pub mod message;
-mod moment;
-#[doc(hidden)]
 pub mod net;
 pub mod node;
 #[doc(hidden)]
-pub mod observation;
-#[doc(hidden)]
-pub mod pki;
-#[doc(hidden)]
-pub mod router;
-#[doc(hidden)]
-pub mod rules;
-#[doc(hidden)]
-pub mod sensitive;
-#[doc(hidden)]
-pub mod session;
-#[doc(hidden)]
 pub mod sink;
+
 #[doc(hidden)]
-pub mod sparkplug;
-#[doc(hidden)]
-pub mod sparse;
-#[doc(hidden)]
-pub mod store;
-#[doc(hidden)]
-pub mod suspicion;
-#[doc(hidden)]
-pub mod team;
-#[doc(hidden)]
-pub mod text_file;
-mod thin;
-pub mod topic;
-mod unit;
+pub use rumormq_base::{
+    access, backlog, backoff, custody, expiring_map, history, http_client, log_throttle, machine, message,
+    moment, observation, pki, router, rules, sensitive, session, sparkplug, sparse, store, suspicion, team,
+    text_file, thin, unit,
+};
+#[doc(inline)]
+pub use rumormq_base::{codec, topic};

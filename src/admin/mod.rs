@@ -14,7 +14,7 @@ mod console;
 mod cursor;
 mod endpoint;
 #[cfg(test)]
-pub(crate) mod fake;
+mod fake;
 mod handlers;
 mod inspection;
 mod page;
@@ -36,12 +36,14 @@ pub mod view;
 pub use api::router;
 pub use authorization::Guard;
 #[doc(hidden)]
-pub(crate) use cursor::PageCursor;
+#[doc(hidden)]
+pub use cursor::PageCursor;
 #[doc(hidden)]
 pub use handlers::backup::{MemberPageError, MemberPageRequest};
 #[doc(hidden)]
 pub use inspection::{Inspection, RecordsRefused, RecordsSearch, RetainedTextSearch};
-pub(crate) use page::ListPage;
+#[doc(hidden)]
+pub use page::ListPage;
 pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
     SubscriptionsQuery,

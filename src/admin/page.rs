@@ -101,7 +101,8 @@ impl<T> FirstEntries<T> {
 }
 
 /// A page of one of the lists.
-pub(crate) trait ListPage {
+#[doc(hidden)]
+pub trait ListPage {
     /// An entry of the list.
     type Entry;
     /// Creates a page. The list of a single node has no place for `missing`.

@@ -56,7 +56,8 @@ pub use events::{EventKind, EventView, EventsView};
 pub use histories::{
     GapView, HistoriesView, PurgedHistoryView, RecordView, RecordedHistoryView, RecordsPage,
 };
-pub(crate) use invitations::{InvitationList, InvitationTerms};
+#[doc(hidden)]
+pub use invitations::{InvitationList, InvitationTerms};
 pub use invitations::{
     InvitationRequest, InvitationState, InvitationView, InvitationsView, NewInvitationView,
     RevokedInvitationView, RotateCookieRequest, RotatedCookieView,

@@ -18,7 +18,6 @@ pub mod stamp;
 pub mod subscriber;
 pub mod tally;
 
-pub use connection::BenchClientError;
 pub use plan::{BenchPlan, BenchTopology};
 pub use report::BenchReport;
 pub use run::{BenchProgress, run};

@@ -84,7 +84,7 @@ pub struct RenamedTopic {
 /// [`BridgeConfig`] with all its fields, so a new field there would break them.
 #[derive(Deserialize)]
 #[serde(try_from = "RawBridgeConfig")]
-pub(crate) struct BridgeConfigEntry {
+pub struct BridgeConfigEntry {
     pub config: BridgeConfig,
     pub options: BridgeOptions,
 }

@@ -46,7 +46,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
 pub use common::ClusterConfigBridges;
-pub(crate) use config::BridgeConfigEntry;
+pub use config::BridgeConfigEntry;
 pub use config::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, OptionsByBridge, RenamedTopic};
 pub use remote::BridgeSetupError;
 

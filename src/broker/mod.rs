@@ -106,7 +106,7 @@ use handover::{OutgoingHandovers, SessionInstaller};
 pub use histories::{Histories, HistoryReader, HistorySize, ReplayOutcome};
 use host::ClusterHost;
 use naming::TopicRewriteRules;
-pub(crate) use naming::bridge_state_name;
+pub use naming::bridge_state_name;
 pub use naming::{BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, edge_status_topic};
 use persistence::RestoredEntryCounts;
 pub use persistence::{

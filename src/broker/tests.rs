@@ -2,6 +2,7 @@
 
 mod instructions;
 mod operator;
+mod other_node;
 mod sleepers;
 mod unsaved;
 
@@ -28,9 +29,10 @@ use crate::codec::packet::{
     RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
 };
 use crate::custody::SessionCatchUpRange;
-use crate::message::{ApplicationMessage, OtherNode, PortableMessage, PublishId};
+use crate::message::{ApplicationMessage, PortableMessage, PublishId};
 use crate::store::StoreChanges;
 use crate::topic::Topic;
+pub(super) use other_node::OtherNode;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V500;
 
@@ -654,4 +656,19 @@ fn output_waits_for_the_disk() {
     save(true);
     handle(&broker, &mut publisher, publish(QoS::AtLeastOnce));
     assert_eq!((written(&publisher.client), refused()), (vec![], 1), "it waits again");
+}
+
+/// Returns the options of a subscription that has only a QoS.
+pub(super) fn plain(qos: QoS) -> crate::router::MatchOptions {
+    let (no_local, retain_as_published, identifier, restricted, is_prefixed, corrected_after) =
+        Default::default();
+    crate::router::MatchOptions {
+        qos,
+        no_local,
+        retain_as_published,
+        identifier,
+        restricted,
+        is_prefixed,
+        corrected_after,
+    }
 }

@@ -14,6 +14,8 @@ mod dev;
 mod failure;
 mod fault;
 mod flags;
+#[cfg(any(test, fuzzing))]
+pub mod fuzz;
 mod given;
 mod help;
 pub(crate) mod import;

@@ -10,7 +10,8 @@ use std::sync::Arc;
 use toml::de::DeTable;
 
 pub use self::secret_source::{InvalidSecretSource, SecretSource};
-pub(crate) use self::texts::{TextChanges, joined, merged, widenings, without_secrets};
+#[doc(hidden)]
+pub use self::texts::{TextChanges, joined, merged, widenings, without_secrets};
 use super::file::ConfigFile;
 use super::table_edit::multiline_string;
 use super::{Acl, BridgeConfig, Config, Counts, SETTINGS, Section, Setting};

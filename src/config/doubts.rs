@@ -66,7 +66,8 @@ impl Config {
 
     /// Returns a sentence for each rule, and each sink's `topics`, that can never give a row on `node`. They fail `check`
     /// and `apply`. A node runs with them, and warns.
-    pub(crate) fn never_matching_rule_warnings(&self, node: &Config) -> Vec<String> {
+    #[doc(hidden)]
+    pub fn never_matching_rule_warnings(&self, node: &Config) -> Vec<String> {
         // A renaming may lead to any topic.
         let delays = node.extras.max_delayed_messages > 0 && node.extras.rewrite.is_empty();
         let of_rules = self.rule.iter().filter_map(|rule| {

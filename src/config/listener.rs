@@ -168,7 +168,8 @@ impl ListenerConfig {
     }
 
     /// Returns the text of a setting that the listener has in place of the node's.
-    pub(crate) fn override_text(&self, setting: &str) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn override_text(&self, setting: &str) -> Option<&str> {
         self.own.get(setting).map(String::as_str)
     }
 

@@ -8,7 +8,8 @@ use crate::store::StoredMembership;
 
 impl Config {
     /// Returns whether the node keeps its name in its data directory, and its cookie unless the operator gives one.
-    pub(crate) fn stores_name_and_cookie(&self) -> bool {
+    #[doc(hidden)]
+    pub fn stores_name_and_cookie(&self) -> bool {
         self.new_cluster || self.invite_file.is_some() || self.has_membership
     }
 

@@ -44,7 +44,8 @@ use tracing::level_filters::LevelFilter;
 pub use advertise::advertised;
 pub use change::{Change, Counts};
 pub use client_listeners::ClientListener;
-pub(crate) use common::{
+#[doc(hidden)]
+pub use common::{
     CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, joined, merged, widenings, without_secrets,
 };
 pub use common::{InvalidSecretSource, SecretSource};
@@ -56,13 +57,16 @@ pub use log_filter::{InvalidLogFilter, LogFilter, LogFormat};
 pub use rumormq_gossip::seal::Cookie;
 pub use rumormq_gossip::{InvalidNodeName, NodeName};
 pub use setting::{Section, Setting};
-pub(crate) use settings::LARGEST_PACKET;
+#[doc(hidden)]
+pub use settings::LARGEST_PACKET;
 pub use settings::SETTINGS;
-pub(crate) use sources::unquoted;
+#[doc(hidden)]
+pub use sources::unquoted;
 pub use sources::{Resolution, Sources};
 #[doc(hidden)]
 pub use table_edit::{JsonTable, TableEdit, TableList};
-pub(crate) use table_edit::{TableEditError, basic_string};
+#[doc(hidden)]
+pub use table_edit::{TableEditError, basic_string};
 pub use token::{AdminToken, TokenError};
 
 pub use crate::access::Authenticator;

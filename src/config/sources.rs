@@ -36,7 +36,8 @@ impl Resolution {
     }
 
     /// Returns the settings that name a file with a secret, each with the path.
-    pub(crate) fn secret_files(&self) -> Vec<(&'static Setting, String)> {
+    #[doc(hidden)]
+    pub fn secret_files(&self) -> Vec<(&'static Setting, String)> {
         let secret = SETTINGS.iter().filter(|setting| setting.is_secret_file());
         secret.filter_map(|setting| Some((setting, self.given.get(setting.name)?.1.clone()))).collect()
     }
@@ -212,7 +213,8 @@ fn strip_leftover_quotes(setting: &Setting, origin: &Origin, text: String) -> Re
 }
 
 /// Returns the text without surrounding blanks and a pair of quotes.
-pub(crate) fn unquoted(text: &str) -> &str {
+#[doc(hidden)]
+pub fn unquoted(text: &str) -> &str {
     let text = text.trim();
     let between = |quote: char| text.strip_prefix(quote)?.strip_suffix(quote);
     between('"').or_else(|| between('\'')).unwrap_or(text)

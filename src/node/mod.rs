@@ -70,7 +70,8 @@ use configuration::{BridgePlacement, ConfigApplier};
 use departure::{DrainPlan, NodeShutdownState};
 use drain::DrainDriver;
 use identity_file::{IdentityWriter, StartIdentity};
-pub(crate) use inspection::AUDIT_LOG_TARGET;
+#[doc(hidden)]
+pub use inspection::AUDIT_LOG_TARGET;
 use inspection::{AuditWriter, ConsoleInspector, InspectedNodeParts};
 #[cfg(any(test, fuzzing))]
 pub(crate) use joining::fuzz as fuzz_invitation;
@@ -81,7 +82,8 @@ pub use preflight::unusable_files;
 use saver::{PersistenceDirectory, PersistenceHandle};
 pub use subscription::{SubscribeError, Subscription};
 use tls_files::TlsFilesInUse;
-pub(crate) use tls_files::tls_paths;
+#[doc(hidden)]
+pub use tls_files::tls_paths;
 use view::NodeApiBackend;
 
 /// The reason why a node does not start.
@@ -527,7 +529,8 @@ impl Node {
         self.publish_message(message).await
     }
 
-    pub(crate) async fn publish_message(&self, message: Message) -> Result<Published, Unpublished> {
+    #[doc(hidden)]
+    pub async fn publish_message(&self, message: Message) -> Result<Published, Unpublished> {
         Ok(self.broker.publishing.publish_for_operator(message).await?)
     }
 

@@ -44,7 +44,8 @@ pub struct SinkConfig {
 
 impl SinkConfig {
     /// Returns whether the nodes of this site write to the target themselves.
-    pub(crate) fn is_written_directly_from(&self, site: &str) -> bool {
+    #[doc(hidden)]
+    pub fn is_written_directly_from(&self, site: &str) -> bool {
         self.site.as_deref().is_none_or(|own| own == site)
     }
 

@@ -2,7 +2,7 @@
 
 #![cfg(test)]
 
-#[path = "../../src/router/stamp.rs"]
+#[path = "../../src/base/router/stamp.rs"]
 mod stamp;
 #[path = "../../src/cluster/stream/grace_period/thread.rs"]
 mod thread;

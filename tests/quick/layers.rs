@@ -1,6 +1,6 @@
 //! Compares the maps in `src/lib.rs`, `broker` and `cluster` with the code: modules depend only on those below them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -53,7 +53,8 @@ fn modules_use_only_modules_below_them() {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut found = 0;
     for (height, module) in LAYERS.iter().enumerate() {
-        for file in files(&source.join(module)).into_iter().chain(file(source.join(format!("{module}.rs")))) {
+        let places = [source.join(module), source.join("base").join(module)];
+        for file in places.iter().flat_map(|it| files(it).into_iter().chain(file(it.with_extension("rs")))) {
             let text = fs::read_to_string(&file).unwrap();
             for (place, _) in text.match_indices("crate::") {
                 let name = first_name(&text[place + "crate::".len()..]);
@@ -134,15 +135,42 @@ fn methods_are_in_the_module_of_their_type() {
 
 #[test]
 fn every_module_has_its_layer() {
-    let library = include_str!("../../src/lib.rs");
-    let mut modules: Vec<&str> = library
-        .lines()
-        .filter_map(|line| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';'))
-        .collect();
-    let mut layers = LAYERS.to_vec();
-    modules.sort_unstable();
-    layers.sort_unstable();
+    let roots = [
+        include_str!("../../src/main.rs"),
+        include_str!("../../src/lib.rs"),
+        include_str!("../../src/base/lib.rs"),
+    ];
+    let declared =
+        |line: &'static str| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';');
+    let modules = BTreeSet::from_iter(roots.iter().flat_map(|it| it.lines()).filter_map(declared));
+    let layers = BTreeSet::from(LAYERS);
     assert_eq!(modules, layers);
+}
+
+/// Log filters such as `rumormq::store=debug` do not know that these modules are in another crate.
+#[test]
+fn log_lines_of_the_base_crate_have_their_public_targets() {
+    let (base, mut found) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("src/base"), 0);
+    for file in files(&base).into_iter().filter(|it| it.extension().is_some_and(|it| it == "rs")) {
+        let module = file.strip_prefix(&base).unwrap().with_extension("").display().to_string();
+        let target = format!("target: \"rumormq::{}\"", module.trim_end_matches("/mod").replace('/', "::"));
+        let text = fs::read_to_string(&file).unwrap();
+        assert!(!text.contains("use tracing::{") && !text.contains("module_path!"), "{}", file.display());
+        for call in text
+            .split("tracing::")
+            .skip(1)
+            .filter_map(|it| it.strip_prefix(first_name(it))?.strip_prefix("!("))
+        {
+            let has_constant = call.starts_with("target: ") && !call.starts_with("target: \"");
+            assert!(
+                call.trim_start().starts_with(&target) || has_constant,
+                "{} lacks {target}",
+                file.display()
+            );
+            found += 1;
+        }
+    }
+    assert!(found > 20, "{found} log lines were found");
 }
 
 #[test]

@@ -70,10 +70,10 @@ impl SetDriver {
                 Event::Changed { .. } => self.changes.send_replace(()),
                 Event::RestartLane { after, .. } => outdated = Some(after),
                 Event::Conflict { newer, .. } => {
-                    tracing::warn!(name = %newer.name, "two members have the same name")
+                    tracing::warn!(name = %newer.name, "two members have the same name: give each its own")
                 }
                 Event::Diverged { replica, .. } => {
-                    tracing::error!(%replica, "a copy has differed, and is fetched again")
+                    tracing::error!(%replica, "a copy has differed, and is fetched again: report this as a bug")
                 }
                 _ => {}
             }
@@ -88,7 +88,9 @@ impl SetDriver {
         self.membership.clone().stop().await;
         match start_membership(&self.config, self.address, &self.socket, &self.shared).await {
             Ok(started) => (self.membership, self.observations) = started,
-            Err(error) => tracing::error!(%error, "this member cannot join again, and stays alone"),
+            Err(error) => {
+                tracing::error!(%error, "this member cannot join again, and stays alone: restart it")
+            }
         }
     }
 

@@ -82,7 +82,7 @@ impl DatagramLinks {
             FrameBody::Hello { hello, is_answer } => {
                 member.is_linked = node.handle_link_up(from.clone(), hello, now);
                 if !member.is_linked {
-                    tracing::warn!(member = %from, "a member is refused: the set has too many");
+                    tracing::warn!(member = %from, "a member is refused: the set has too many: remove some");
                 } else if !is_answer {
                     self.outbox.push_back((
                         member.address,
@@ -97,7 +97,7 @@ impl DatagramLinks {
             }
             FrameBody::Message(message) => {
                 if let Err(error) = node.handle_message(&from, message, now) {
-                    tracing::warn!(member = %from, %error, "a member has broken the protocol");
+                    tracing::warn!(member = %from, %error, "a member has broken the protocol: check its version");
                     node.handle_link_down(&from, now);
                     member.is_linked = false;
                 }

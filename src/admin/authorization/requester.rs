@@ -69,23 +69,14 @@ impl Requester {
         let is_known = || shared.view.inspection().is_some_and(|it| it.is_known_name(in_path.reveal()));
         let hides_subject =
             PATHS_NAMING_CREDENTIALS.iter().any(|end| rule.path.ends_with(end)) && !is_known();
-        let at_ms = clock::cluster_ms();
-        let entry = AuditEntry {
-            id: AuditEntry::id_at(at_ms, shared.requests.fetch_add(1, Ordering::Relaxed)),
-            at_ms,
-            kind: rule.audit.unwrap_or(AuditKind::Refusal),
-            operator: principal.name.clone(),
-            address: principal.address.map(|address| address.to_string()).unwrap_or_default(),
-            node: shared.view.name(),
-            action: rule.action.to_owned(),
-            subject: truncate_subject(
-                audit_subject_text(shared, &in_path, hides_subject),
-                AUDIT_SUBJECT_BYTES_MAX.0,
-            ),
-            result: AuditResult::Unknown,
-            status: None,
-            count: 1,
-        };
+        let number = shared.requests.fetch_add(1, Ordering::Relaxed);
+        let mut entry =
+            AuditEntry::begun(clock::cluster_ms(), number, rule.audit.unwrap_or(AuditKind::Refusal));
+        entry.operator = principal.name.clone();
+        entry.address = principal.address.map(|address| address.to_string()).unwrap_or_default();
+        (entry.node, entry.action) = (shared.view.name(), rule.action.to_owned());
+        entry.subject =
+            truncate_subject(audit_subject_text(shared, &in_path, hides_subject), AUDIT_SUBJECT_BYTES_MAX.0);
         let stage = if rule.audit.is_some() { RequestStage::Checking } else { RequestStage::Reading };
         Requester(Arc::new(RequesterInner {
             shared: shared.clone(),
@@ -224,7 +215,9 @@ impl Requester {
             }
             RequestStage::Checking => (AuditKind::Refusal, AuditResult::Failed),
         };
-        Some(AuditEntry { kind, result, status: Some(status.as_u16()), ..entry.clone() })
+        let mut entry = entry.clone();
+        (entry.kind, entry.result, entry.status) = (kind, result, Some(status.as_u16()));
+        Some(entry)
     }
 
     fn mark_refused(&self, kind: AuditKind) {

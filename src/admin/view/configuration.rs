@@ -97,6 +97,19 @@ pub struct RollbackRequest {
     pub base: Option<String>,
 }
 
+impl RollbackRequest {
+    /// Creates a request from all its fields, for the command.
+    #[doc(hidden)]
+    pub fn new(
+        revision: Option<String>,
+        by: Option<String>,
+        dry_run: bool,
+        base: Option<String>,
+    ) -> RollbackRequest {
+        RollbackRequest { revision, by, dry_run, base }
+    }
+}
+
 /// The body of `POST /api/v1/config`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -116,6 +129,20 @@ pub struct ApplyRequest {
     /// If this is given, it must be the identifier of the revision in force, or empty if there is none.
     #[serde(default)]
     pub base: Option<String>,
+}
+
+impl ApplyRequest {
+    /// Creates a request from all its fields, for the command.
+    #[doc(hidden)]
+    pub fn new(
+        text: String,
+        merge: bool,
+        by: Option<String>,
+        dry_run: bool,
+        base: Option<String>,
+    ) -> ApplyRequest {
+        ApplyRequest { text, merge, by, dry_run, base }
+    }
 }
 
 /// The answer to `POST /api/v1/config` and `POST /api/v1/config/tables`.

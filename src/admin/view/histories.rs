@@ -73,7 +73,8 @@ pub struct GapView {
 
 impl GapView {
     /// Returns the gaps, with those of one kind joined that touch each other.
-    pub(crate) fn joined(mut gaps: Vec<GapView>) -> Vec<GapView> {
+    #[doc(hidden)]
+    pub fn joined(mut gaps: Vec<GapView>) -> Vec<GapView> {
         gaps.small_code_sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
         gaps.dedup_by(|next, gap| {
             let touches =

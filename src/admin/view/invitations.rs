@@ -63,7 +63,8 @@ impl Default for InvitationRequest {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(rename = "InvitationRequest")]
-pub(crate) struct InvitationTerms {
+#[doc(hidden)]
+pub struct InvitationTerms {
     /// How long the invitation lasts: at most a year.
     pub seconds: u64,
     /// The number of nodes that may join: at most 1000.
@@ -85,7 +86,8 @@ impl Default for InvitationTerms {
 /// `GET /api/v1/invitations`.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "InvitationsView")]
-pub(crate) struct InvitationList {
+#[doc(hidden)]
+pub struct InvitationList {
     #[serde(flatten)]
     pub all: InvitationsView,
     /// The identifiers of those that are for images.

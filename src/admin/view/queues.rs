@@ -49,6 +49,14 @@ pub struct QueueRequest {
     pub action: QueueAction,
 }
 
+impl QueueRequest {
+    /// Creates a request from all its fields, for the command.
+    #[doc(hidden)]
+    pub fn new(action: QueueAction) -> QueueRequest {
+        QueueRequest { action }
+    }
+}
+
 /// An operator's order for a queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]

@@ -53,6 +53,21 @@ pub struct OperatorRequest {
     pub replace: bool,
 }
 
+impl OperatorRequest {
+    /// Creates a request from all its fields, for the command.
+    #[doc(hidden)]
+    pub fn new(
+        name: String,
+        role: Role,
+        payloads: bool,
+        password: Option<String>,
+        verifier: Option<String>,
+        replace: bool,
+    ) -> OperatorRequest {
+        OperatorRequest { name, role, payloads, password, verifier, replace }
+    }
+}
+
 /// The answer to `POST /api/v1/operators`.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
@@ -92,6 +107,14 @@ pub struct PasswordRequest {
     /// The present password. A caller with an API token needs none.
     #[serde(default)]
     pub current: Option<String>,
+}
+
+impl PasswordRequest {
+    /// Creates a request from all its fields, for the command.
+    #[doc(hidden)]
+    pub fn new(password: String, current: Option<String>) -> PasswordRequest {
+        PasswordRequest { password, current }
+    }
 }
 
 /// The answer to a request about the caller's own login or password.

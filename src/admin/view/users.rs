@@ -105,6 +105,15 @@ pub struct UserChange {
     pub max_connections: Option<u32>,
 }
 
+impl UserChange {
+    /// Returns this change after an edit of its fields, for the command.
+    #[doc(hidden)]
+    pub fn with(mut self, edit: impl FnOnce(&mut UserChange)) -> UserChange {
+        edit(&mut self);
+        self
+    }
+}
+
 /// The body of `PATCH /api/v1/users`.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -112,6 +121,14 @@ pub struct UserChange {
 pub struct UserChanges {
     /// At most 10,000 users. If one of them is refused, none is changed.
     pub users: Vec<UserChange>,
+}
+
+impl UserChanges {
+    /// Creates a request from all its fields, for the command.
+    #[doc(hidden)]
+    pub fn new(users: Vec<UserChange>) -> UserChanges {
+        UserChanges { users }
+    }
 }
 
 /// The answer to `PATCH /api/v1/users`.

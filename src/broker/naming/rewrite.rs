@@ -216,6 +216,7 @@ mod tests {
 
     /// The test counts the visited parts of rules instead of measuring time.
     #[test]
+    #[cfg(debug_assertions)]
     fn a_topic_costs_as_much_among_10000_rules_as_among_ten() {
         let looks = |count: usize| {
             let rules = (0..count).map(|i| {

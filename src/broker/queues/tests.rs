@@ -7,7 +7,8 @@ use super::attempts::{JobAttempts, RetryDecision};
 use super::inbox::{JobAwaitingWorker, JobInbox, JobSendResult};
 use super::ledger::{EndedJobLeases, JobAwaitingRetry, JobLeaseLedger};
 use super::worker::{Worker, Workers};
-use crate::message::{JobFailure, JobLeaseId, Message, OtherNode};
+use crate::broker::tests::OtherNode;
+use crate::message::{JobFailure, JobLeaseId, Message};
 use crate::topic::Topic;
 
 struct Stand {

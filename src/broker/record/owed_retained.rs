@@ -8,7 +8,7 @@ use rumormq_gossip::Stamp;
 
 use crate::codec::packet::QoS;
 use crate::router::{self, RetainedSlot};
-use crate::sparse::{BoxOnWrite, ConstDefault};
+use crate::sparse::BoxOnWrite;
 use crate::topic::TopicFilter;
 
 /// The retained messages that a client still has to get. If it subscribes to a filter again before its messages are
@@ -26,10 +26,6 @@ pub struct PendingRetainedDeliveries {
 
 /// By topic, the latest change of its retained message that a client may have missed and has still to get.
 pub type OwedCorrections = BTreeMap<Arc<[u8]>, Arc<RetainedCorrection>>;
-
-impl ConstDefault for OwedCorrections {
-    const EMPTY: &'static OwedCorrections = &BTreeMap::new();
-}
 
 /// A topic's current retained message, or its removal, to send to subscribers whose last message may be another one,
 /// for example after a partition.

@@ -8,7 +8,6 @@ use tokio::sync::Notify;
 
 use super::SessionRecord;
 use crate::history::{HistoryPosition, ReplayRequest, ReplayStart};
-use crate::sparse::ConstDefault;
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The progress of each of a session's subscriptions to histories, by the filter that the client has subscribed to.
@@ -29,10 +28,6 @@ pub struct ReplayProgress {
     /// The task that reads the history, if any: the number (epoch) of the connection that it serves, and its waker.
     #[serde(skip)]
     pub task: Option<(u64, Arc<Notify>)>,
-}
-
-impl ConstDefault for SessionReplays {
-    const EMPTY: &'static SessionReplays = &BTreeMap::new();
 }
 
 impl ReplayProgress {

@@ -82,9 +82,9 @@ impl Routing {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::broker::tests::plain;
     use crate::broker::tests::{broker, connect_with, handle, subscribe_to};
     use crate::codec::packet::{PropertySet, QoS};
-    use crate::router::tests::plain;
 
     #[test]
     fn an_ended_session_is_unrouted_step_by_step() {

@@ -13,7 +13,6 @@ use crate::access::acl::Acl;
 use crate::access::{AccessConfig, AccessControl};
 use crate::broker::{Extras, Limits, UserEdit};
 use crate::router::Router;
-use crate::router::tests::plain;
 use crate::rules::RuleConfig;
 use crate::topic::TopicFilter;
 

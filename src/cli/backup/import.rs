@@ -86,7 +86,7 @@ impl ImportBackupArgs {
         while let Some(page) = reader.next_page().map_err(|error| unread(error, all))? {
             let answer =
                 self.target.post_with_extra_timeout("/api/v1/restore", &page, BACKUP_PAGE_EXTRA_TIMEOUT);
-            let ImportedView { restored, sessions_replaced } =
+            let ImportedView { restored, sessions_replaced, .. } =
                 answer.and_then(|answer| parse_api_response(&answer)).map_err(|failure| match failure {
                     CommandFailure::Answer(why) => CommandFailure::Answer(format!(
                         "{path}: line {}: {why}. This line may be imported in part. {}",

@@ -60,15 +60,10 @@ impl BackedUpUsers {
                 print(&format!("{shown} exists, and is not changed"))?;
                 continue;
             }
-            let mut changes = UserChanges::default();
-            changes.users.push(UserChange {
-                name,
-                verifiers,
-                roles,
-                disabled,
-                max_connections,
-                password: None,
-            });
+            let changes = UserChanges::new(vec![UserChange::default().with(|it| {
+                (it.name, it.verifiers) = (name, verifiers);
+                (it.roles, it.disabled, it.max_connections) = (roles, disabled, max_connections);
+            })]);
             target.patch(USERS_API_PATH, &serialize_api_response(&changes)?)?;
             print(&format!("{shown} is added again, with the password and the rights of the backup"))?;
         }

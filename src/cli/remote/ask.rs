@@ -300,7 +300,38 @@ pub(in crate::cli) fn state_name(state: MemberState) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::admin::fake::cluster;
+
+    /// Returns a cluster with this node, one that is behind and relayed, and one that is dead.
+    fn cluster() -> ClusterView {
+        let set = |applied: u64, head: u64| {
+            let [applied, head] =
+                [applied, head].map(|seq| (seq > 0).then(|| serde_json::json!({"seq": seq, "hash": ""})));
+            serde_json::from_value(
+                serde_json::json!({"applied": applied, "head": head, "lag_ops": 0, "lag_seconds": 0}),
+            )
+            .unwrap()
+        };
+        let member = |name: &str, state, link, routes, routes_set| MemberView {
+            name: name.to_owned(),
+            incarnation: 7,
+            state,
+            link,
+            via: None,
+            rtt_ms: None,
+            routes,
+            sets: Default::default(),
+            routes_set,
+            copy: None,
+        };
+        let mut relayed = member("node2@h", MemberState::Suspect, LinkKind::Relayed, 1200, set(4, 9));
+        (relayed.via, relayed.rtt_ms) = (Some("node3@h".to_owned()), Some(0.75));
+        (relayed.routes_set.lag_ops, relayed.routes_set.lag_seconds) = (5, 1.25);
+        let own = member("node1@h", MemberState::Alive, LinkKind::Own, 3, set(3, 3));
+        let mut members =
+            vec![own, relayed, member("node4@h", MemberState::Dead, LinkKind::None, 0, set(0, 0))];
+        members.iter_mut().for_each(|it| it.sets = [("routes".to_owned(), it.routes_set.clone())].into());
+        ClusterView { node: "node1@h".to_owned(), incarnation: 7, converged: false, members }
+    }
 
     fn catching_up() -> ConvergenceView {
         let lag = |table, changes| serde_json::json!({"node": "a", "origin": "b", "table": table, "changes": changes, "seconds": 3});
@@ -318,8 +349,9 @@ mod tests {
         let code =
             |view: Option<ConvergenceView>| check_converged(view.as_ref()).err().map(|it| it.exit_code());
         let with = |state, unanswered: &[&str]| {
-            let unanswered = unanswered.iter().map(ToString::to_string).collect();
-            Some(ConvergenceView { state, unanswered, ..ConvergenceView::default() })
+            let mut view = ConvergenceView::default();
+            (view.state, view.unanswered) = (state, unanswered.iter().map(ToString::to_string).collect());
+            Some(view)
         };
         assert_eq!(code(with(ClusterState::Converged, &[])), None);
         assert_eq!(code(with(ClusterState::Converged, &["b"])), Some(1.into()));

@@ -31,7 +31,7 @@ impl BacklogsArgs {
         if self.seen {
             let body =
                 self.client.target.delete(&format!("{BACKLOGS_API_PATH}/losses"), &[("scope", "cluster")])?;
-            let ClearedLossesView { seen_losses, missing } = parse_api_response(&body)?;
+            let ClearedLossesView { seen_losses, missing, .. } = parse_api_response(&body)?;
             super::lists::print_unresponsive_nodes(&missing);
             return print(&if self.client.json {
                 body
@@ -97,6 +97,7 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
                 ReceiverKind::Group => "group",
                 ReceiverKind::Node => "node",
                 ReceiverKind::Sink => "sink",
+                _ => "other",
             }
             .to_owned(),
             if it.connected { "connected" } else { "away" }.to_owned(),

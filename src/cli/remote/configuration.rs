@@ -71,7 +71,7 @@ impl ApplyConfigArgs {
             return Err(CommandFailure::Usage(mistakes.join("\n")));
         }
         self.flags.change(CONFIG_API_PATH, |by, dry_run, base| {
-            serialize_api_response(&ApplyRequest { text: text.clone(), merge: self.merge, by, dry_run, base })
+            serialize_api_response(&ApplyRequest::new(text.clone(), self.merge, by, dry_run, base))
         })
     }
 }
@@ -144,7 +144,7 @@ impl GetConfigArgs {
         if self.client.json {
             return print(&body);
         }
-        let ConfigView { revision, lost, overridden } = parse_api_response(&body)?;
+        let ConfigView { revision, lost, overridden, .. } = parse_api_response(&body)?;
         let about = |it: &RevisionView| {
             let age = format_duration_ms(clock::cluster_ms().saturating_sub(it.at_ms));
             printable(&format!("revision {} by {} on {}, {age} ago", it.id, author_of(it), it.node))

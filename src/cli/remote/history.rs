@@ -72,7 +72,7 @@ impl HistoryArgs {
             ));
         }
         let is_any_lost = gaps.iter().any(|gap| gap.lost);
-        for GapView { after_us, until_us, lost, possible } in GapView::joined(gaps) {
+        for GapView { after_us, until_us, lost, possible, .. } in GapView::joined(gaps) {
             let cause = if lost {
                 "are lost"
             } else if possible {
@@ -96,7 +96,7 @@ impl HistoryArgs {
     fn purge(&self, name: &str) -> Result<(), CommandFailure> {
         let body =
             self.client.target.delete(&format!("{HISTORIES_API_PATH}/{}", percent_encoded(name)), &[])?;
-        let PurgedHistoryView { count, missing } = parse_api_response(&body)?;
+        let PurgedHistoryView { count, missing, .. } = parse_api_response(&body)?;
         print(&if self.client.json { body } else { format!("{count} records are deleted") })?;
         super::lists::print_unresponsive_nodes(&missing);
         if missing.is_empty() {
@@ -153,7 +153,7 @@ impl HistoryArgs {
         if self.client.json {
             return print(&body);
         }
-        let HistoriesView { histories, missing } = parse_api_response(&body)?;
+        let HistoriesView { histories, missing, .. } = parse_api_response(&body)?;
         let mut table = TextTable::new(&["HISTORY", "FILTER", "BYTES", "OLDEST", "NEWEST", "READERS"]);
         let time = |ms: Option<u64>| ms.map_or("-".to_owned(), |ms| format_utc_from_millis(ms - ms % 1000));
         for it in &histories {

@@ -65,7 +65,7 @@ impl MatchArgs {
         if self.client.json {
             return print(&body);
         }
-        let ConsumersView { subscribers: MatchView { matches, away, .. }, queues, rules, histories } =
+        let ConsumersView { subscribers: MatchView { matches, away, .. }, queues, rules, histories, .. } =
             parse_api_response(&body)?;
         print(&routes(matches, away).within(terminal_width()).to_string())?;
         let queues = queues.iter().map(|it| format!("the queue {} takes it, by {}", it.name, it.filter));
@@ -225,29 +225,26 @@ fn subscriptions(subscriptions: &[SubscriptionView]) -> TextTable {
 
 #[cfg(test)]
 mod tests {
-    use std::net::Ipv4Addr;
-    use std::sync::Arc;
+    use std::io::{BufRead, BufReader, Write};
+    use std::net::TcpListener;
+
+    use serde_json::{Value, json};
 
     use super::*;
-    use crate::admin::fake::FakeNode;
-    use crate::admin::{Guard, HttpServer};
     use crate::cli::client::NodeApiEndpoint;
-
-    fn serve(node: Arc<FakeNode>) -> (tokio::runtime::Runtime, ApiClient) {
-        let runtime =
-            tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
-        let server = runtime.block_on(HttpServer::bind((Ipv4Addr::LOCALHOST, 0).into())).unwrap();
-        let http = server.local_addr().unwrap().to_string();
-        runtime.spawn(server.run(node, Guard::default()));
-        (runtime, ApiClient { target: NodeApiEndpoint { http, http_token_file: None }, json: false })
-    }
+    use crate::config::Config;
+    use crate::node::Node;
 
     #[test]
     fn all_pages_are_fetched_and_joined() {
-        let node = Arc::new(FakeNode::new(&[]));
-        let filters: Vec<String> = (0..2500).map(|i| format!("t/{i:04}/ä #")).collect();
-        node.routes.lock().extend(filters.iter().map(|filter| (filter.clone(), ["a@b".to_owned()].into())));
-        let (_runtime, client) = serve(node);
+        let runtime =
+            tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
+        let node = runtime.block_on(Node::start(Config::local("a").unwrap())).unwrap();
+        let filters: Vec<String> = (0..2500).map(|i| format!("t/{i:04}/ä &/#")).collect();
+        let _subscriptions =
+            Vec::from_iter(filters.iter().map(|it| runtime.block_on(node.subscribe(it)).unwrap()));
+        let target = NodeApiEndpoint { http: node.http_addr().to_string(), http_token_file: None };
+        let client = ApiClient { target, json: false };
         let mut routes = RoutesArgs { filter: None, node: None, client };
         let got: Vec<String> =
             routes.all(false).unwrap().routes.into_iter().map(|route| route.filter).collect();
@@ -281,18 +278,42 @@ mod tests {
         );
     }
 
+    /// Returns a client of a server that gives these answers, one for each request.
+    fn answering(answers: Vec<Value>) -> ApiClient {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let target =
+            NodeApiEndpoint { http: listener.local_addr().unwrap().to_string(), http_token_file: None };
+        std::thread::spawn(move || {
+            for answer in answers {
+                let (mut stream, _) = listener.accept().unwrap();
+                BufReader::new(&stream).lines().find(|line| line.as_ref().unwrap().is_empty());
+                write!(stream, "HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n{answer}").unwrap();
+            }
+        });
+        ApiClient { target, json: false }
+    }
+
     #[test]
     fn clients_of_all_nodes_are_a_table_and_the_missing_are_known() {
-        let (node, other) = (FakeNode::new(&[]), FakeNode { name: "node2@h", ..FakeNode::new(&[]) });
-        *node.clients.lock() = (0..1500).map(|i| format!("c{i:04}")).collect();
-        *other.clients.lock() = ["a-away".to_owned(), "d".to_owned()].into();
-        node.others.lock().push(Arc::new(other));
-        let (_runtime, client) = serve(Arc::new(node));
+        let page = |client, node, username: Option<&str>, next: Option<&str>| {
+            let client = json!({
+                "client": client, "node": node, "username": username, "connected": username.is_none(), "address": "127.0.0.1:50000",
+                "protocol": "5.0", "session_expiry_secs": 0, "subscriptions": 1, "inflight": 0, "queued": 0, "unacknowledged": 0,
+                "will": false,
+            });
+            json!({"clients": [client], "next": next, "missing": [{"node": "node3@h", "reason": "it is late"}]})
+        };
+        let subscriptions_page = json!({"missing": [], "subscriptions": (["#", "$share/g/a"].map(|filter| json!({
+            "client": "c0003", "filter": filter, "node": "node1@h", "qos": 1, "no_local": false, "retain_as_published": false,
+            "identifier": 7,
+        })))});
+        let pages =
+            [page("a-away", "node2@h", Some("alice"), Some("a")), page("c0000", "node1@h", None, None)];
+        let client = answering([&pages[..], &[subscriptions_page]].concat());
         let page: ClientsPage = client.all("/api/v1/clients", &[("scope", Some("cluster"))]).unwrap();
-        assert_eq!(page.clients.len(), 1502);
         assert_eq!(page.missing.len(), 1, "it is missing on each page, and named once");
         assert_eq!(
-            clients(&page.clients[..2]).to_string(),
+            clients(&page.clients).to_string(),
             "CLIENT  NODE     USER   STATE      ADDRESS          MQTT  SUBS  INFLIGHT  QUEUED  COPY\n\
              a-away  node2@h  alice  away       127.0.0.1:50000  5.0   1     0         0       -\n\
              c0000   node1@h  -      connected  127.0.0.1:50000  5.0   1     0         0       -\n"

@@ -74,7 +74,7 @@ impl OperatorsArgs {
             }
             OperatorsSubcommand::List(client) => list(&client),
             OperatorsSubcommand::Password(client) => {
-                let request = PasswordRequest { password: ask_password()?.to_string(), current: None };
+                let request = PasswordRequest::new(ask_password()?.to_string(), None);
                 let body = client.target.post("/api/v1/password", &serialize_api_response(&request)?)?;
                 client.report(&body, |it: LoginView| format!("{} has the new password", it.name))
             }
@@ -92,19 +92,13 @@ impl AddOperatorArgs {
                 .map_err(|why| CommandFailure::Usage(why.to_owned()))?;
             Ok::<_, CommandFailure>(verifiers_of(&password, false)?.remove(0))
         };
-        let request = OperatorRequest {
-            name,
-            role,
-            payloads,
-            password: None,
-            verifier: password.then(hash).transpose()?,
-            replace,
-        };
+        let request =
+            OperatorRequest::new(name, role, payloads, None, password.then(hash).transpose()?, replace);
         let body = client.target.post(OPERATORS_API_PATH, &serialize_api_response(&request)?)?;
         if client.json {
             return print(&body);
         }
-        let Confirmed { change: AddedOperatorView { name, token }, missing } = parse_api_response(&body)?;
+        let Confirmed { change: AddedOperatorView { name, token, .. }, missing } = parse_api_response(&body)?;
         print(&token)?;
         print_to_stderr(&format!(
             "{name} has the role {}. This API token is shown only once: use it in the console, or in a file with --http-token-file",

@@ -58,7 +58,7 @@ impl QueuesArgs {
                 (format!("{count} messages are dropped"), missing)
             })?,
             None => parse_api_response(&body)
-                .map(|QueueStatesView { queues, missing }| (table(queues), missing))?,
+                .map(|QueueStatesView { queues, missing, .. }| (table(queues), missing))?,
         };
         print(&text)?;
         print_unresponsive_nodes(&missing);
@@ -67,17 +67,18 @@ impl QueuesArgs {
 
     fn act(&self, name: &str, action: QueueAction) -> Result<(), CommandFailure> {
         let path = format!("{QUEUES_API_PATH}/{}", percent_encoded(name));
-        let body = self.client.target.post(&path, &serialize_api_response(&QueueRequest { action })?)?;
+        let body = self.client.target.post(&path, &serialize_api_response(&QueueRequest::new(action))?)?;
         if self.client.json {
             return print(&body);
         }
-        let QueueActedView { count, jobs, missing } = parse_api_response(&body)?;
+        let QueueActedView { count, jobs, missing, .. } = parse_api_response(&body)?;
         jobs.iter().try_for_each(|job| print(&printable(&serialize_api_response(job)?)))?;
         match action {
             QueueAction::Peek => print_to_stderr(&format!("{} of {count} jobs that wait", jobs.len())),
             QueueAction::Show => print_to_stderr(&format!("{} of {count} dead letters", jobs.len())),
             QueueAction::Retry => print(&format!("{count} dead letters are tried again"))?,
             QueueAction::Discard => print(&format!("{count} dead letters are dropped"))?,
+            _ => unreachable!("the command sends no other action"),
         }
         print_unresponsive_nodes(&missing);
         Ok(())

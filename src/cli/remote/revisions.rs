@@ -40,7 +40,7 @@ impl RevisionsArgs {
         if self.client.json {
             return print(&body);
         }
-        let ComparedRevisionView { revision, from, difference } = parse_api_response(&body)?;
+        let ComparedRevisionView { revision, from, difference, .. } = parse_api_response(&body)?;
         let same = if difference.is_empty() { ": no line differs" } else { "" };
         print_to_stderr(&format!(
             "from {} to {}{same}",
@@ -55,7 +55,7 @@ impl RevisionsArgs {
         if self.client.json {
             return print(&body);
         }
-        let RevisionsView { revisions, in_force } = parse_api_response(&body)?;
+        let RevisionsView { revisions, in_force, .. } = parse_api_response(&body)?;
         if revisions.is_empty() {
             return print("nothing has been applied");
         }
@@ -73,7 +73,7 @@ impl RevisionsArgs {
 impl RollbackArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         self.flags.change("/api/v1/config/rollback", |by, dry_run, base| {
-            serialize_api_response(&RollbackRequest { revision: self.revision.clone(), by, dry_run, base })
+            serialize_api_response(&RollbackRequest::new(self.revision.clone(), by, dry_run, base))
         })
     }
 }

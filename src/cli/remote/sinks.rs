@@ -67,12 +67,13 @@ impl SinksArgs {
         if self.client.json {
             return print(&body);
         }
-        let SinkActedView { count, letters, missing } = parse_api_response(&body)?;
+        let SinkActedView { count, letters, missing, .. } = parse_api_response(&body)?;
         letters.iter().try_for_each(|letter| print(&printable(&letter.to_string())))?;
         match action {
             SinkAction::Show => print_to_stderr(&format!("{} of {count} dead letters", letters.len())),
             SinkAction::Retry => print(&format!("{count} dead letters are tried again"))?,
             SinkAction::Discard => print(&format!("{count} dead letters and rows are dropped"))?,
+            _ => unreachable!("the command sends no other action"),
         }
         print_unresponsive_nodes(&missing);
         Ok(())

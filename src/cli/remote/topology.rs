@@ -73,15 +73,23 @@ mod tests {
     use super::*;
 
     fn link(from: &str, to: &str, loss: f64) -> LinkView {
-        let [from, to, transport] = [from, to, "quic"].map(str::to_owned);
-        LinkView { from, to, transport, rtt_ms: 1.5, loss, silent: loss == 1.0 }
+        let mut link = LinkView::default();
+        [link.from, link.to, link.transport] = [from, to, "quic"].map(str::to_owned);
+        (link.rtt_ms, link.loss, link.silent) = (1.5, loss, loss == 1.0);
+        link
+    }
+
+    fn mesh(links: Vec<LinkView>) -> MeshView {
+        let mut mesh = MeshView::default();
+        mesh.links = links;
+        mesh
     }
 
     #[test]
     fn a_link_has_one_row_with_the_loss_at_both_ends() {
         let all = vec![link("a", "b", 0.2), link("b", "a", 0.031), link("c", "b", 1.0)];
         assert_eq!(
-            links(&MeshView { links: all, ..MeshView::default() }, None),
+            links(&mesh(all), None),
             "\nFROM  TO  TRANSPORT  RTT MS  LOSS  LOSS BACK\n\
              a     b   quic       1.5     20 %  3 %\n\
              b     c   quic       1.5     -     silent\n"
@@ -91,14 +99,16 @@ mod tests {
     #[test]
     fn of_many_links_the_worst_are_shown() {
         let all = (0..100).map(|it| link("a", &format!("n{it:02}"), f64::from(it) / 1e3)).collect();
-        let text = links(&MeshView { links: all, ..MeshView::default() }, None);
+        let text = links(&mesh(all), None);
         assert!(text.contains("n40") && !text.contains("n39") && text.contains("60 of 100"), "{text}");
     }
 
     #[test]
     fn a_long_path_is_shortened() {
         let path = |nodes: &str| {
-            describe(&PathView { through: nodes.chars().map(String::from).collect(), ..PathView::default() })
+            let mut path = PathView::default();
+            path.through = nodes.chars().map(String::from).collect();
+            describe(&path)
         };
         assert_eq!(["", "ab", "abcde"].map(path), ["1 hop", "3 hops: a > b", "6 hops: a > b > ... > e"]);
     }

@@ -27,6 +27,7 @@ pub struct TextChanges {
 }
 
 impl TextChanges {
+    /// Compares two texts of the cluster's configuration.
     pub fn between(former: &str, next: &str) -> TextChanges {
         let (mut former, mut changes) = (parts(former), TextChanges::default());
         for (name, value) in parts(next) {

@@ -18,7 +18,8 @@ use crate::pki::revocation::RevokedCertificates;
 
 impl Node {
     /// Returns the requests of `POST /api/v1/reload`, which the node refuses until this is called.
-    pub(crate) fn reload_requests(&self) -> mpsc::Receiver<oneshot::Sender<ReloadAnswer>> {
+    #[doc(hidden)]
+    pub fn reload_requests(&self) -> mpsc::Receiver<oneshot::Sender<ReloadAnswer>> {
         let (sender, requests) = mpsc::channel(1);
         *self.view.reloads.lock() = Some(sender);
         requests
@@ -37,7 +38,8 @@ impl Node {
 
     /// Like [`Node::reload`], but a listener, link, bridge or sink whose files cannot be used keeps its former ones, and holds up
     /// no revocation and no other renewal. Returns these faults, too.
-    pub(crate) async fn renew(&self, config: &Config) -> Result<(Vec<Change>, Vec<StartError>), ReloadError> {
+    #[doc(hidden)]
+    pub async fn renew(&self, config: &Config) -> Result<(Vec<Change>, Vec<StartError>), ReloadError> {
         self.apply(config, true).await
     }
 

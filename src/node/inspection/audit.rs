@@ -9,7 +9,8 @@ use crate::machine::clock;
 use crate::team::{AuditEntry, AuditThrottle};
 
 /// The target of the entries in the node's log. The log's own limits do not apply to it.
-pub(crate) const AUDIT_LOG_TARGET: &str = "rumormq::audit";
+#[doc(hidden)]
+pub const AUDIT_LOG_TARGET: &str = "rumormq::audit";
 
 /// The writer of one node's entries.
 pub(in crate::node) struct AuditWriter {

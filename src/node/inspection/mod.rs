@@ -14,7 +14,8 @@ mod users;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub(crate) use self::audit::AUDIT_LOG_TARGET;
+#[doc(hidden)]
+pub use self::audit::AUDIT_LOG_TARGET;
 pub(super) use self::audit::AuditWriter;
 use self::history::TrafficSampleHistory;
 use self::overview::NodeReportCache;

@@ -42,14 +42,14 @@ pub(super) struct SinkCredentials {
 
 /// The place of a secret.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum SinkSecretSource {
+pub enum SinkSecretSource {
     /// A file. A password or a token is its first line.
     File(PathBuf),
     Variable(String),
 }
 
 /// A limit on the files and variables that a sink may read.
-pub(crate) trait SecretAccessPolicy: Send + Sync {
+pub trait SecretAccessPolicy: Send + Sync {
     /// Returns the reason why a secret must not be read, if there is one. It blocks.
     fn check(&self, secret: &SinkSecretSource) -> Result<(), String>;
 

@@ -110,10 +110,10 @@ impl UsersArgs {
             UsersSubcommand::Add(add) => add.execute(),
             UsersSubcommand::Set(SetUserArgs { users, rights }) => users.change(&rights.change(), "changed"),
             UsersSubcommand::Disable(users) => {
-                users.change(&UserChange { disabled: Some(true), ..UserChange::default() }, "disabled")
+                users.change(&UserChange::default().with(|it| it.disabled = Some(true)), "disabled")
             }
             UsersSubcommand::Enable(users) => {
-                users.change(&UserChange { disabled: Some(false), ..UserChange::default() }, "enabled")
+                users.change(&UserChange::default().with(|it| it.disabled = Some(false)), "enabled")
             }
             UsersSubcommand::Remove(remove) => remove.execute(),
             UsersSubcommand::List(list) => list.execute(),
@@ -134,9 +134,10 @@ impl AddUserArgs {
         };
         check_name(&name).map_err(|error| CommandFailure::Usage(error.to_string()))?;
         warn_if_decomposed("the name", &name);
+        let verifiers = verifiers(self.scram)?;
         let body = self.client.target.post(
             USERS_API_PATH,
-            &serialize_api_response(&UserChange { name, verifiers: verifiers(self.scram)?, ..change })?,
+            &serialize_api_response(&change.with(|it| (it.name, it.verifiers) = (name, verifiers)))?,
         )?;
         self.client.report(&body, |it: UserDetailsView| {
             warn_of_unknown_roles(it.unknown_roles);
@@ -149,7 +150,7 @@ impl AddUserArgs {
 impl UserRightsArgs {
     fn change(&self) -> UserChange {
         let roles = self.role.as_ref().map(|roles| spreadsheet::roles_in(&roles.join(",")));
-        UserChange { roles, max_connections: self.max_connections, ..UserChange::default() }
+        UserChange::default().with(|it| (it.roles, it.max_connections) = (roles, self.max_connections))
     }
 }
 
@@ -158,7 +159,7 @@ impl UserNamesArgs {
         self.names.iter().for_each(|name| warn_if_decomposed(&format!("the name {name}"), name));
         send_user_changes(
             &self.client,
-            self.names.into_iter().map(|name| UserChange { name, ..change.clone() }).collect(),
+            self.names.into_iter().map(|name| change.clone().with(|it| it.name = name)).collect(),
             state,
         )
     }
@@ -185,11 +186,8 @@ fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Comman
     }
     let file = PasswordFile::parse(&text).map_err(|error| wrong(error.to_string()))?;
     let users = file.names().filter_map(|name| {
-        Some(UserChange {
-            name: name.to_string(),
-            verifiers: file.user(name)?.1.verifiers(),
-            ..given.clone()
-        })
+        let verifiers = file.user(name)?.1.verifiers();
+        Some(given.clone().with(|it| (it.name, it.verifiers) = (name.to_string(), verifiers)))
     });
     Some(users.collect())
         .filter(|_| !file.is_empty())
@@ -201,9 +199,8 @@ fn send_user_changes(client: &ApiClient, users: Vec<UserChange>, state: &str) ->
     let (mut done, mut unknown_roles, mut missing) = (0, BTreeSet::new(), Vec::new());
     let mut unknown_users = Vec::new();
     for batch in users.chunks(USERS_PER_REQUEST_MAX) {
-        let answer = client
-            .target
-            .patch(USERS_API_PATH, &serialize_api_response(&UserChanges { users: batch.to_vec() })?);
+        let answer =
+            client.target.patch(USERS_API_PATH, &serialize_api_response(&UserChanges::new(batch.to_vec()))?);
         let answer = answer.inspect_err(|_| {
             if done > 0 {
                 print_to_stderr(&format!("rumormq: the first {done} users are {state}"));
@@ -214,8 +211,9 @@ fn send_user_changes(client: &ApiClient, users: Vec<UserChange>, state: &str) ->
         unknown_roles.extend(confirmed.change.unknown_roles);
         unknown_users.extend(confirmed.change.unknown_users);
     }
-    let change =
-        ChangedUsersView { users: done, unknown_roles: unknown_roles.into_iter().collect(), unknown_users };
+    let mut change = ChangedUsersView::default();
+    (change.users, change.unknown_roles, change.unknown_users) =
+        (done, unknown_roles.into_iter().collect(), unknown_users);
     client.report(&serialize_api_response(&Confirmed { change, missing })?, |it: ChangedUsersView| {
         warn_of_unknown_roles(it.unknown_roles);
         if let [first, others @ ..] = &it.unknown_users[..] {

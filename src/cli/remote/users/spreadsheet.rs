@@ -125,16 +125,17 @@ fn user_of(
         () if !roles.iter().all(|role| is_role_name(role)) => {
             Err("a role's name has 1 to 64 letters, digits, and the characters . _ - : /")
         }
-        () => Ok(UserChange {
-            name: name.to_owned(),
-            password: (!password.is_empty()).then(|| password.to_owned()),
-            roles: Some(roles).filter(|it| !it.is_empty()).or_else(|| given.roles.clone()),
-            max_connections: limit
+        () => {
+            let limit = limit
                 .map(|it| whole_number(it).ok_or("max_connections is a whole number, such as 2"))
-                .transpose()?
-                .or(given.max_connections),
-            ..UserChange::default()
-        }),
+                .transpose()?;
+            Ok(UserChange::default().with(|user| {
+                user.name = name.to_owned();
+                user.password = (!password.is_empty()).then(|| password.to_owned());
+                user.roles = Some(roles).filter(|it| !it.is_empty()).or_else(|| given.roles.clone());
+                user.max_connections = limit.or(given.max_connections);
+            }))
+        }
     }
 }
 

@@ -67,13 +67,16 @@ fn model() -> TopScreenModel {
     let mut model = TopScreenModel::new("http://127.0.0.1:18083".to_owned());
     model.handle_stats(stats(10));
     model.handle_stats(stats(12));
-    let text = "partitioned for 9 s: n4@host is unreachable".to_owned();
-    let convergence = Some(ConvergenceView { state: ClusterState::Partitioned, text, ..Default::default() });
-    let report = Some(NodeReport { convergence: convergence.clone(), ..NodeReport::default() });
-    let (name, site, state) = ("n1@host".to_owned(), String::new(), MemberState::Alive);
-    let nodes = vec![NodeOverview { name, address: None, site, state, report, silent: None }];
-    model.overview =
-        Some(OverviewView { convergence, nodes, summary: "n4".to_owned(), ..Default::default() });
+    let (mut convergence, mut report, mut overview) =
+        <(ConvergenceView, NodeReport, OverviewView)>::default();
+    convergence.state = ClusterState::Partitioned;
+    convergence.text = "partitioned for 9 s: n4@host is unreachable".to_owned();
+    report.convergence = Some(convergence.clone());
+    let node =
+        serde_json::json!({"name": "n1@host", "site": "", "state": MemberState::Alive, "report": report});
+    overview.nodes = vec![serde_json::from_value::<NodeOverview>(node).unwrap()];
+    (overview.convergence, overview.summary) = (Some(convergence), "n4".to_owned());
+    model.overview = Some(overview);
     model
 }
 
