@@ -176,6 +176,7 @@ def failover(case: Case, page: Page) -> None:
     # `stdbuf` has it print each line at once, as on a terminal.
     case.start(visitor, f"stdbuf -oL {page.block()}", "received SUBACK")
     await_settled(case, *pair)
+    case.shows("both nodes have the same settings", first, "rumormq status", "differs", 0)
     case.wait("the address stays on one machine", lambda: len(holders()) == 1)
     (holder,) = holders()
     holder.host.unplug()
@@ -218,6 +219,30 @@ def sites(case: Case, page: Page) -> None:
     case.run(plant, page.block())
     case.start(cloud, start)
     case.prints("the message arrives after the outage", cloud, page.block(), page.quote("plant/oven 180"))
+
+
+def poor_networks(case: Case, page: Page) -> None:
+    machine = case.add_machine("192.168.1.10")
+    case.start(machine, f"touch typed; tail -f typed | {page.block()}", "^The cluster is up")
+    case.run(machine, page.block())
+    machine.open_terminal(f"stdbuf -oL {page.block()}", "/var/log/office.log")
+    vehicle = page.quote("rumormq routes --http 127.0.0.1:18084")
+    case.shows("the vehicle has the route", machine, vehicle, f"^{page.quote('fleet/#')}")
+    case.run(machine, f"echo {page.quote('cut 2')} >> typed")
+    case.wait("the vehicle is out of range", lambda: "node2 is partitioned" in terminal_output(machine))
+    case.run(machine, page.block())
+    case.wait("the office knows", lambda: "node2@127.0.0.1 is unreachable" in case.run(machine, page.quote("rumormq status")))
+    case.run(machine, f"echo {page.quote('heal')} >> typed")
+    got = lambda kind: re.findall(rf"(?m)^fleet/truck2/{kind} .*", machine.path("/var/log/office.log").read_text())
+    case.wait("all messages arrive", lambda: len(got("log")) >= 200 and page.quote("fleet/truck2/position 200") in got("position"))
+    case.check("the log is in order", got("log") == [f"fleet/truck2/log {number + 1}" for number in range(200)])
+    case.check("the alarm is ahead of the log", got("(?:alarm|log)")[0] == page.quote("fleet/truck2/alarm fire"))
+    # The positions that were sent before the node noticed the cut are not replaced.
+    case.check("most positions are replaced", len(got("position")) < 100)
+    case.wait("the loss shows", lambda: re.search(r" [1-9]\d* %", case.run(machine, page.quote("rumormq nodes"))))
+    for dashboard, panel in re.findall(r"\| (\w+): \*([^*]+)\*", page.prose):
+        panels = json.loads((TOP / f"dashboards/grafana/dashboards/{dashboard.lower()}.json").read_text())["panels"]
+        case.check(f"{dashboard} has the panel {panel}", panel in (it["title"] for it in panels))
 
 
 def edge(case: Case, page: Page) -> None:
@@ -286,6 +311,8 @@ def from_mosquitto(case: Case, page: Page) -> None:
 def backup(case: Case, page: Page) -> None:
     old, new = start_home(case), case.add_machine("192.168.1.11")
     case.run(old, page.block())
+    case.run(old, f"mkdir -p /etc/cron.daily /var/backups\n{page.block()}")
+    case.run(old, "env -i PATH=$PATH /etc/cron.daily/rumormq-backup; rumormq import backup --check /var/backups/rumormq/*.backup")
     copy(old, new, "cluster.backup")
     old.close()
     case.run(new, page.block())
@@ -425,6 +452,7 @@ GUIDES: dict[str, Callable[[Case, Page], None]] = {
     "maintenance": maintenance,
     "failover": failover,
     "production": production,
+    "poor-networks": poor_networks,
     "troubleshooting": troubleshooting,
     "sites": sites,
     "database": database,
