@@ -75,6 +75,7 @@ impl StartIdentity {
         let founded_ms = former.as_ref().and_then(|former| former.founded_ms);
         let is_last = former.as_ref().is_some_and(|former| former.is_last);
         let mut last_run = former.as_ref().map(|it| it.last_run.clone()).unwrap_or_default();
+        let is_new = former.is_none();
         let (last, members) = former.map(|former| (former.incarnation.0, former.members)).unwrap_or_default();
         if last_run.time_ms == 0 {
             last_run.time_ms = members.peers.iter().map(|it| it.last_seen_ms).fold(last, u64::max);
@@ -93,6 +94,7 @@ impl StartIdentity {
             last_run.time_ms = latest;
         }
         let incarnation = Incarnation(now.max(last.saturating_add(1)));
+        last_run.unjudged_before = last_run.unjudged_before.or(is_new.then_some(incarnation));
         if let Some(behind) =
             last_run.time_ms.checked_sub(now).filter(|behind| *behind > CLOCK_ROLLBACK_TOLERANCE_MS)
         {
@@ -257,6 +259,11 @@ impl IdentityWriterState {
                 wall_offset_ms: clock::wall_offset_us() / 1_000_000 * 1000,
                 start: Some(me.incarnation),
                 starts_here: self.written.last_run.starts_here.clone(),
+                unjudged_before: self
+                    .written
+                    .last_run
+                    .unjudged_before
+                    .filter(|_| !replicas.has_judged_own_starts()),
                 is_running: true,
                 unsynced_on: self.unsynced_on.clone().filter(|_| self.is_in_use()),
                 has_replica,

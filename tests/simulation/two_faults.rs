@@ -82,6 +82,36 @@ fn a_node_that_is_destroyed_behind_a_partition_is_reported() {
     });
 }
 
+/// No running node knows the last keeper of the replaced node, so that waits for the absent one.
+#[test]
+#[ignore = "slow"]
+fn a_node_that_is_destroyed_behind_a_partition_is_reported_even_if_all_crash_before_that() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, with_queue);
+        let absent = if script.keeper_of(1) == 4 { 3 } else { 4 };
+        let others = [2, 7 - absent];
+        script.nodes.world.kill(absent);
+        script.separate(&[1], &others, true);
+        script.nodes.world.run(SOON);
+        publish(script, 1, "jobs", 0..5);
+        script.nodes.world.power_off(1);
+        script.separate(&[1], &others, false);
+        others.into_iter().for_each(|node| script.nodes.world.kill(node));
+        others.into_iter().for_each(|node| script.nodes.start(node));
+        script.nodes.world.run(3 * SOON);
+        script.nodes.world.disk(1).restore(Contents::new());
+        script.nodes.start(1);
+        script.nodes.world.run(1_000);
+        assert_eq!(notices(script), [""; 0], "the end is not judged yet");
+
+        let running = [1, others[0], others[1]];
+        running.into_iter().for_each(|node| script.nodes.world.kill(node));
+        running.into_iter().chain([absent]).for_each(|node| script.nodes.start(node));
+        script.nodes.world.run(12 * SOON);
+        assert_eq!(notices(script), ["n1 isolated"]);
+    });
+}
+
 #[test]
 #[ignore = "slow"]
 fn a_crash_with_a_current_replica_is_no_loss_even_if_all_restart_before_the_node_is_replaced() {

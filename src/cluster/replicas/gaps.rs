@@ -2,6 +2,7 @@
 //! those whose last state is neither on a disk nor in a replica.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
@@ -30,6 +31,8 @@ pub(super) struct IncarnationLossEvidence {
     told: Mutex<BTreeMap<NodeName, ReplicaEvidence>>,
     /// The last incarnation of each member that is known to be lost.
     lost: Mutex<BTreeMap<NodeName, Incarnation>>,
+    /// Whether this node has reported the losses of its own earlier incarnations.
+    has_judged_own: AtomicBool,
 }
 
 impl IncarnationLossEvidence {
@@ -161,6 +164,16 @@ impl Replicas {
             .filter(|_| disk.is_restored)
             .map(|incarnation| IncarnationId { incarnation, ..me.clone() });
         last_start.iter().for_each(|start| self.gaps.note(start.clone(), IncarnationEvidence::default()));
+        // An earlier start has found the disk empty, and has ended before it could judge the start whose disk was lost.
+        if let Some(first) = last.unjudged_before {
+            let is_earlier = |start: &IncarnationId| start.name == me.name && start.incarnation < first;
+            let mut evidence = self.gaps.evidence.lock();
+            evidence
+                .iter_mut()
+                .rfind(|(start, _)| is_earlier(start))
+                .into_iter()
+                .for_each(|it| it.1.is_unsettled = true);
+        }
         self.report_incarnation_losses(&me.name, |start| match () {
             () if Some(start) == last_start.as_ref() => last_end,
             () if disk.last_batch_of(start).is_some() || [&config.incarnation_id, &me].contains(&start) => {
@@ -174,6 +187,12 @@ impl Replicas {
             }
             () => DiskStateCompleteness::Missing,
         });
+        self.gaps.has_judged_own.store(true, Ordering::Release);
+    }
+
+    /// Returns whether this node has reported the losses of its earlier incarnations, if they had any.
+    pub fn has_judged_own_starts(&self) -> bool {
+        self.gaps.has_judged_own.load(Ordering::Acquire)
     }
 
     /// Reports the possible losses of a node's incarnations, and drops the evidence about them. An incarnation that is
