@@ -58,8 +58,10 @@ impl Handovers {
             self.context.peers.all().iter().filter(is_silent).map(|peer| peer.name().clone()).collect();
         // With other sites, the client may always be connected elsewhere unnoticed, because their claims arrive late.
         if silent.is_empty() && self.context.sites.statuses().is_empty() {
-            // A node that is back may not have told yet where the client has connected meanwhile.
-            return Some(if self.context.expects_member_changes() {
+            // A node that is back may not have told yet where the client has connected meanwhile. And no node hurries to tell
+            // of a client whose last connection ended with an earlier start of this node, because that claim is gone.
+            let is_restored = connected.ms() < self.context.config.incarnation_id.incarnation.0;
+            return Some(if is_restored || self.context.expects_member_changes() {
                 RetainedWriteOrder::Next(connected)
             } else {
                 RetainedWriteOrder::Now
