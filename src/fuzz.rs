@@ -13,8 +13,11 @@ use crate::cluster::wire::handover::HandoverMessage;
 use crate::cluster::wire::relay;
 use crate::cluster::wire::{GroupRebalanceMessage, SharedDeliveryReport};
 
-/// The functions, each with its name. The folder `fuzz/corpus` has one of this name.
-pub const TARGETS: &[(&str, fn(&[u8]))] = &[
+/// A function with its name. The folder `fuzz/corpus` has one of this name.
+pub type FuzzTarget = (&'static str, fn(&[u8]));
+
+/// All functions.
+pub const TARGETS: &[FuzzTarget] = &[
     ("compressed", crate::net::compression::fuzz),
     ("configuration", crate::config::fuzz),
     ("edge", crate::edge::fuzz),

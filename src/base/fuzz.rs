@@ -14,8 +14,11 @@ use crate::codec::{decode, encode};
 use crate::router::{MatchOptions, PeerIndex, PeerSet, Router};
 use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
-/// The functions, each with its name. The folder `fuzz/corpus` has one of this name.
-pub const TARGETS: &[(&str, fn(&[u8]))] = &[
+/// A function with its name. The folder `fuzz/corpus` has one of this name.
+pub type FuzzTarget = (&'static str, fn(&[u8]));
+
+/// All functions.
+pub const TARGETS: &[FuzzTarget] = &[
     ("acl", acl),
     ("packet", packet),
     ("password_file", password_file),

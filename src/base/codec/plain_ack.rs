@@ -16,7 +16,6 @@ pub struct PlainAck {
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
-#[expect(clippy::enum_variant_names, reason = "these are the names in the specification")]
 pub enum AckKind {
     PubAck = PacketType::PubAck.first_byte(),
     PubRec = PacketType::PubRec.first_byte(),
