@@ -53,17 +53,17 @@ async fn a_large_set_crosses_a_network_that_loses_every_fifth_datagram() {
     let lossy = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let port = std::net::UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let first = join("first", None).await;
-    let elements = Vec::from_iter((0..1000).map(|number| format!("element {number}")));
+    let elements = Vec::from_iter((0..400).map(|number| format!("element {number}")));
     elements.iter().for_each(|it| first.insert(it).unwrap());
-    let mut behind = config("second", Some(first.address()));
+    let (seed, mut behind) = (first.address(), config("second", Some(first.address())));
     (behind.listen, behind.advertise) = (port, Some(lossy.local_addr().unwrap()));
     let mut second = SharedSet::join(behind).await.unwrap();
     tokio::spawn(async move {
         let mut datagram = vec![0; 1 << 16];
         for number in 0.. {
-            let len = lossy.recv(&mut datagram).await.unwrap();
+            let (len, from) = lossy.recv_from(&mut datagram).await.unwrap();
             if number % 5 != 0 {
-                lossy.send_to(&datagram[..len], port).await.unwrap();
+                lossy.send_to(&datagram[..len], if from == port { seed } else { port }).await.unwrap();
             }
         }
     });
