@@ -335,6 +335,8 @@ def test_thin_link(case: Case) -> None:
     case.start([(0, 3)])
     case.network.limit(2, 1_000_000, 0.2)
     case.network.set(broken=[(1, 2)])
+    # Otherwise a fast machine heals the link before it has broken, and TCP repeats what it had sent at the rate of a LAN.
+    case.check("both sides see the partition", poll(lambda: all(deaths([node]) >= 2 for node in case.nodes), PATIENCE, 0.1))
     with case.hosts[0].entered(), contextlib.closing(Client(1883, case.hosts[0].address, PATIENCE).connect()) as publisher:
         for stream in case.streams:
             stream.close()
