@@ -97,7 +97,7 @@ fn four_commands_make_a_closed_cluster_and_may_be_repeated() {
     await_converged(&[&a, &b]);
     assert_eq!((b.name(), cookie(&files, "a")), (&*name, secret));
     Client::start(b.mqtt_addr(), connect("anonymous")).gets("CONNACK 0x87");
-    let checked = says(&["check", "--data-dir", &files.path("b")], &[]);
+    let checked = says(&["check", "--all", "--data-dir", &files.path("b")], &[]);
     assert!(
         [&*name, "[::]:1883", "[::]:7883", "127.0.0.1:18083"].iter().all(|it| checked.contains(it)),
         "{checked}"
