@@ -48,7 +48,7 @@ impl FrameSocket {
         })
     }
 
-    /// Sends a frame. One that the system does not take counts as lost on the network.
+    /// Sends a frame. A frame that the system does not take counts as lost on the network.
     pub fn send(&mut self, to: SocketAddr, frame: &Frame) {
         let mut datagram = Vec::new();
         self.sealer.seal(&postcard::to_stdvec(frame).expect("a frame is plain data"), &mut datagram);

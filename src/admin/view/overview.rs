@@ -159,7 +159,7 @@ pub struct NodeReport {
     pub refusing: Option<String>,
     /// Acknowledged messages that are lost, as far as no operator has seen that.
     pub unseen_losses: u64,
-    /// Those of them that are only possibly lost.
+    /// The part of `unseen_losses` that is only possibly lost.
     #[serde(default)]
     pub possible_losses: u64,
     /// The first 16 receivers of these losses.

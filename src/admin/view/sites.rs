@@ -48,7 +48,7 @@ pub struct SiteView {
     pub plain_bytes: u64,
     /// The packets that were sent, as far as the system tells.
     pub packets: u64,
-    /// Those of them that had to be sent again.
+    /// The sent packets that had to be sent again.
     pub lost_packets: u64,
 }
 

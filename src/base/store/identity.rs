@@ -88,8 +88,8 @@ pub struct LastIncarnationState {
     /// The latest starts with this directory, also those that have ended before they could write anything else.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub starts_here: Vec<Incarnation>,
-    /// The first start with this directory, until some start has judged the node's starts before that one. Those have left
-    /// nothing here.
+    /// The first start with this directory, until some start has judged the node's starts before that one. The earlier
+    /// starts have left nothing here.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unjudged_before: Option<Incarnation>,
     /// Whether it had not stopped yet.

@@ -10,7 +10,7 @@ use crate::topic::TopicFilter;
 /// The most former filters, and the most removed histories, that a node remembers.
 const FORMER_DECLARATIONS_MAX: usize = 10 * HistoryConfig::MAX;
 
-/// What this node remembers of earlier declarations.
+/// The former filters and the removals of histories.
 #[derive(Default)]
 pub(super) struct FormerDeclarations {
     /// The filters that histories have had, by name, the oldest first.
@@ -20,7 +20,7 @@ pub(super) struct FormerDeclarations {
 }
 
 impl Histories {
-    /// Replaces the declared histories. One that was removed for a while gets a gap for that time.
+    /// Replaces the declared histories. A history that was removed for a while gets a gap for that time.
     pub fn declare(&self, configs: &[HistoryConfig]) {
         let present = self.router.histories();
         if present.iter().map(|it| &it.config).eq(configs) {

@@ -7,8 +7,8 @@ use crate::broker::UserEdit;
 use crate::cli::client::{ApiClient, NodeApiEndpoint, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, print_to_stderr};
+use crate::cli::remote::users::USERS_API_PATH;
 
-const USERS_API_PATH: &str = "/api/v1/users";
 /// The most removed users that are named.
 const NAMED_USERS_MAX: usize = 20;
 

@@ -15,7 +15,7 @@ use super::traffic::{connect, encode_publish, receive, reconnect_forever};
 use crate::codec::packet::PacketId;
 use crate::machine::spawn_in;
 
-/// The log lines before an alarm. They take about ten seconds on `radio`.
+/// The log lines before an alarm: enough to fill `radio` while the alarm overtakes them.
 const LOG_LINES: u16 = 400;
 /// The random bytes of a log line, which no link can compress.
 const LOG_LINE_RANDOM_BYTES: usize = 150;

@@ -22,7 +22,7 @@ const CHANGE_SUMMARY_NAMES_MAX: usize = 8;
 pub struct TextChanges {
     added: Vec<String>,
     changed: Vec<String>,
-    /// Those that only the first text has. Lines of the access rules that are gone count, too.
+    /// The entries that only the first text has. Lines of the access rules that are gone count, too.
     pub removed: Vec<String>,
 }
 

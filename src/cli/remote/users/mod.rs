@@ -20,7 +20,7 @@ use crate::text_file::{self, TextFileKind};
 
 /// The most users of one request.
 const USERS_PER_REQUEST_MAX: usize = 10_000;
-const USERS_API_PATH: &str = "/api/v1/users";
+pub(in crate::cli) const USERS_API_PATH: &str = "/api/v1/users";
 
 /// Arguments of `rumormq users`.
 #[derive(Debug, Args)]
