@@ -5,21 +5,24 @@ from pathlib import Path
 
 from kit.lan import LanHost, start_process
 
-# All changes are in memory, and end with the machine. The binary is mounted before /tmp and /root are hidden. The script
+# All changes are in memory, and end with the machine. The binary is mounted before /var, /tmp and /root are hidden. The script
 # prints its process id as the parent knows it, which it reads before /proc is replaced.
 BOOT = """
 mount -t tmpfs -o mode=755 run /run
-for folder in etc usr; do
-    mkdir -p /run/layers/$folder /run/layers/work-$folder
-    mount -t overlay -o lowerdir=/$folder,upperdir=/run/layers/$folder,workdir=/run/layers/work-$folder overlay /$folder
-done
+cover() {
+    mkdir -p /run/layers/$1 /run/layers/work-$1
+    mount -t overlay -o lowerdir=/$1,upperdir=/run/layers/$1,workdir=/run/layers/work-$1 overlay /$1
+}
+cover etc
+cover usr
 touch /usr/bin/rumormq
 mount --bind -o ro "$1" /usr/bin/rumormq
+cover var
 for folder in /var/lib /var/log /root; do mount -t tmpfs -o mode=755 private $folder; done
 for folder in /tmp /dev/shm; do mount -t tmpfs private $folder; done
 hostname "$2"
 echo "127.0.0.1 localhost $2" > /etc/hosts
-rm -rf /etc/rumormq /etc/mosquitto /etc/keepalived /etc/postgresql
+rm -rf /etc/rumormq /etc/mosquitto /etc/keepalived /etc/postgresql /var/backups/rumormq
 touch /run/shell
 read -r pid _ < /proc/self/stat
 mount -t proc proc /proc
