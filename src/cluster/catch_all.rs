@@ -16,6 +16,7 @@ use super::sets::ReplicatedSets;
 use super::transport::ClusterTransport;
 use super::wakeups::{earliest, next_busy_tick, next_waiting_tick};
 use super::wire::{KNOWS_ALL_MEMBERS_KEY, node_name_hash};
+use crate::custody::RecoveryAnswer;
 use crate::machine::clock;
 use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use crate::store::KnownPeer;
@@ -38,8 +39,10 @@ pub struct CatchAllRoutes {
 struct CatchAllTable {
     /// The nodes in the trie, each with its index and its filters. `None` stands for all topics and groups.
     nodes: BTreeMap<NodeName, (PeerIndex, Option<Vec<TopicFilter>>)>,
-    /// The shared subscriptions that had members on other nodes before this node's start.
+    /// The shared subscriptions that had members on other nodes, or on earlier incarnations, before this node's start.
     groups: BTreeSet<SubscriptionFilter>,
+    /// Whether another node has answered a question about this node's earlier incarnations.
+    has_answer: bool,
 }
 
 impl CatchAllRoutes {
@@ -63,10 +66,17 @@ impl CatchAllRoutes {
         self.note_groups(groups.iter().cloned());
     }
 
+    /// Handles what another node knows of this node's earlier incarnations, and of the members with unknown routes.
+    pub(super) fn handle_answer(&self, answer: &RecoveryAnswer, now: Instant) {
+        self.table.lock().has_answer = true;
+        self.note_groups(answer.groups.iter().cloned());
+        self.add_if_routes_unknown(&answer.unknown, now);
+    }
+
     /// Notes that these groups had members on other nodes. Nodes whose routes are not known count as having an offline
     /// member in each, so that the groups' messages wait for them.
-    pub(super) fn note_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
-        let CatchAllTable { nodes, groups: known } = &mut *self.table.lock();
+    fn note_groups(&self, groups: impl IntoIterator<Item = SubscriptionFilter>) {
+        let CatchAllTable { nodes, groups: known, .. } = &mut *self.table.lock();
         for group in groups {
             if known.len() < UNKNOWN_MEMBER_GROUPS_MAX && known.insert(group.clone()) {
                 let wide = nodes.iter().filter(|(_, (_, filters))| filters.is_none());
@@ -125,10 +135,16 @@ impl CatchAllRoutes {
     }
 
     /// Begins to keep all of this node's publishes for the sessions of its earlier incarnations, which fetch them once
-    /// they are restored.
+    /// they are restored. If no member has told this node of their groups, any group may turn out to be one of them.
     pub(super) fn route_to_earlier_incarnations(&self) {
         let own = self.streams.open_stream_to_self();
-        if self.members_with_unknown_routes(clock::now()).iter().any(|it| !self.context.is_far(&it.name)) {
+        let is_told = self.table.lock().has_answer;
+        let untold = if is_told {
+            self.members_with_unknown_routes(clock::now())
+        } else {
+            self.transport.known_peers()
+        };
+        if untold.iter().any(|it| !self.context.is_far(&it.name)) {
             self.context.peers.newcomers.begin(&own);
         }
         self.add(self.context.name_of_node());
@@ -209,7 +225,7 @@ impl CatchAllRoutes {
 
     /// Gives a node its routes, or widens them to all topics and groups. Returns whether it had none.
     fn add(&self, name: &NodeName) -> bool {
-        let (filters, CatchAllTable { nodes, groups }) =
+        let (filters, CatchAllTable { nodes, groups, .. }) =
             (self.filters_at_stop(name), &mut *self.table.lock());
         if nodes.get(name).is_some_and(|(_, present)| present.is_none() || filters.is_some()) {
             return false;
@@ -229,7 +245,7 @@ impl CatchAllRoutes {
     }
 
     fn remove(&self, name: &NodeName) {
-        let CatchAllTable { nodes, groups } = &mut *self.table.lock();
+        let CatchAllTable { nodes, groups, .. } = &mut *self.table.lock();
         let Some((index, filters)) = nodes.remove(name) else { return };
         groups
             .iter()

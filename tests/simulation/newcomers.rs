@@ -1,5 +1,6 @@
 //! Nodes that start after an outage have missed something: a member, a group, a leave or a lost disk.
 
+use rumormq::admin::view::MemberState;
 use support::random::Random;
 
 use crate::isolation::isolated;
@@ -98,6 +99,52 @@ fn the_empty_routes_of_a_node_that_has_lost_its_disk_do_not_count() {
         script.await_converged(6 * SOON);
         let client = script.connect(1, lasting("c"));
         gets(script, &client, 0..20, 2 * SOON);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_emptied_node_keeps_publishes_for_its_group_while_the_keeper_is_down() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "worker", "$share/g/a");
+        let keeper = script.keeper_of(1);
+        [1, keeper].into_iter().for_each(|node| script.nodes.world.kill(node));
+        script.nodes.world.disk(1).restore(Default::default());
+        script.start(1);
+        publish(script, 1, "a", 0..20);
+        script.start(keeper);
+        script.await_converged(6 * SOON);
+        let worker = script.connect(1, lasting("worker"));
+        gets(script, &worker, 0..20, 2 * SOON);
+        assert_eq!(lost(script, ""), 0);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_emptied_node_keeps_publishes_for_its_group_if_the_keeper_hangs_during_the_start() {
+    isolated(|seed| {
+        for hangs_after in 0..12 {
+            let script = &mut Script::new(seed, 2, |_| {});
+            leave_session(script, 1, "worker", "$share/g/a");
+            script.nodes.world.kill(1);
+            script.nodes.world.disk(1).restore(Default::default());
+            script.nodes.world.run(SOON);
+            script.nodes.start(1);
+            while script.state(2, 1) != Some(MemberState::Alive) {
+                script.nodes.world.run(1);
+            }
+            script.nodes.world.run(hangs_after);
+            script.nodes.world.pause(2);
+            script.awaits("the node is ready", 6 * SOON, |script| script.nodes.is_ready(1));
+            publish(script, 1, "a", 0..20);
+            script.nodes.world.resume(2);
+            script.await_converged(6 * SOON);
+            let worker = script.connect(1, lasting("worker"));
+            gets(script, &worker, 0..20, 2 * SOON);
+            assert_eq!(lost(script, ""), 0, "the keeper hangs after {hangs_after} ms");
+        }
     });
 }
 

@@ -38,7 +38,8 @@ pub struct RecoveryAnswer {
     pub reaches: usize,
     /// The members whose routes the answering node does not know.
     pub unknown: Vec<KnownPeer>,
-    /// The shared subscriptions that may have clients on the `unknown` members.
+    /// The shared subscriptions that may have clients on the `unknown` members, or among the sessions that the asker's
+    /// disk lacks.
     pub groups: Vec<SubscriptionFilter>,
 }
 

@@ -96,7 +96,16 @@ impl Replicas {
         }
         let mut earlier = self.context.roster().starts_of(&asker.name);
         earlier.retain(|start| start != asker);
-
+        if *asker != self.context.me() {
+            // No node gets the routes of its own earlier incarnations, so it knows only the groups that are on its disk.
+            let lacked =
+                earlier.iter().filter(|start| disk.batches.iter().all(|(stored, _)| stored != *start));
+            for start in lacked {
+                answer
+                    .groups
+                    .extend(self.sets.with_replication(clock::now(), |it| it.persistent_groups_of(start)));
+            }
+        }
         earlier.iter().for_each(|start| {
             answer.add_incarnation_keepers(self.context.members.published_by(start).keepers)
         });

@@ -319,8 +319,7 @@ async fn run(replicas: Arc<Replicas>) {
         let now = clock::now();
         // Replicas stay within their site, so this node does not wait for those of other sites to become complete.
         answers.others.iter_mut().for_each(|(from, it)| it.is_whole |= replicas.context.is_far(&from.name));
-        replicas.catch_all.note_groups(answers.all().flat_map(|it| it.groups.clone()));
-        answers.all().for_each(|it| replicas.catch_all.add_if_routes_unknown(&it.unknown, now));
+        answers.others.values().for_each(|it| replicas.catch_all.handle_answer(it, now));
         if joins_late && answers.are_complete() && !answers.asked.is_empty() {
             replicas.age.handle_answered();
         }

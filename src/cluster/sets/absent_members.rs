@@ -42,15 +42,18 @@ impl SetReplication {
 
     /// Returns the shared subscriptions that have members on a node. It reads all its routes.
     pub fn groups_of(&self, name: &NodeName) -> Vec<SubscriptionFilter> {
-        let routes = self
-            .node
-            .replicas()
-            .filter(|it| it.name == *name)
-            .flat_map(|it| self.node.elements_of(ROUTES_SET, it));
-        routes
-            .filter(|it| it.key().starts_with(b"$share/"))
-            .filter_map(|it| decode_route_key(it.key()))
-            .collect()
+        self.node.replicas().filter(|it| it.name == *name).flat_map(|it| self.groups_of_start(it)).collect()
+    }
+
+    /// Returns the shared subscriptions of a start, unless its node has no persistent session that could be a member.
+    pub fn persistent_groups_of(&self, start: &IncarnationId) -> Vec<SubscriptionFilter> {
+        let groups = self.groups_of_start(start);
+        if groups.is_empty() || self.has_persistent_sessions(&start.name) { groups } else { Vec::new() }
+    }
+
+    fn groups_of_start(&self, start: &IncarnationId) -> Vec<SubscriptionFilter> {
+        let routes = self.node.elements_of(ROUTES_SET, start).filter(|it| it.key().starts_with(b"$share/"));
+        routes.filter_map(|it| decode_route_key(it.key())).collect()
     }
 
     /// Returns whether all routes and claims of a start have arrived that any node has told of.
