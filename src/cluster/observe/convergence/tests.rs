@@ -116,6 +116,18 @@ fn a_short_interruption_does_not_begin_the_count_of_a_heal_anew() {
 }
 
 #[test]
+fn a_partition_ends_the_count_of_a_join_or_a_change() {
+    for mut script in [Script::starting(), Script::converged()] {
+        script.at(10, Reached, Some((0, 900)));
+        assert_eq!(script.at(16, Reached, Some((0, 900))), CatchingUp);
+        assert_eq!(script.at(17, Dead, None), Partitioned);
+        assert_eq!(script.at(47, Reached, Some((0, 900))), CatchingUp);
+        assert_eq!(script.at(49, Reached, None), Converged);
+        assert_eq!(script.recent()[0], (Heal, 2, 30));
+    }
+}
+
+#[test]
 fn a_heal_counts_from_the_first_of_the_members_that_come_back_together() {
     for (second_back, recorded) in [(24, (Heal, 4, 10)), (90, (Heal, 0, 80))] {
         let mut script = Script::starting();
