@@ -60,8 +60,9 @@ impl LinkCongestionDetector {
         let seconds = now.saturating_duration_since(late.first).as_secs().max(1);
         let rates =
             BytesByPurpose(std::array::from_fn(|at| sent.0[at].saturating_sub(late.sent.0[at]) / seconds));
-        // Pings pass the send window, so its queue shows only in the messages.
-        let delay = if late.delay >= CONGESTION_DELAY_THRESHOLD { late.delay } else { waited };
+        // Pings pass the send window, so its queue shows only in the messages. They may have waited in a partition before.
+        let queued = waited.min(now.saturating_duration_since(late.first));
+        let delay = if late.delay >= CONGESTION_DELAY_THRESHOLD { late.delay } else { queued };
         (lasts && waited >= CONGESTION_DELAY_THRESHOLD).then_some(BottleneckLink { delay, rates })
     }
 }
@@ -104,6 +105,8 @@ mod tests {
         (0..20)
             .for_each(|second| congestion.handle_answer(Duration::ZERO, true, sent, start + SECOND * second));
         assert_eq!(congestion.bottleneck(3 * SECOND, sent, start + 20 * SECOND).unwrap().delay, 3 * SECOND);
+        let after_partition = congestion.bottleneck(600 * SECOND, sent, start + 20 * SECOND);
+        assert_eq!(after_partition.unwrap().delay, 20 * SECOND);
     }
 
     #[test]
