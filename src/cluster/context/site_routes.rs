@@ -133,11 +133,14 @@ impl SiteRoutes {
 impl ClusterContext {
     /// Returns the nodes of this site that are so far away that another site would suit them, each with its round trip. There
     /// are none unless another node is near: sites join LANs, and nodes that all share one slow network do better in one site.
-    pub fn distant_peers(&self) -> Vec<(NodeName, Duration)> {
+    /// `latest` returns a node's last round trip, because a link's shortest one may date from a faster network.
+    pub fn distant_peers(&self, latest: impl Fn(&NodeName) -> Option<Duration>) -> Vec<(NodeName, Duration)> {
         let settled = self.peers.links().filter(|link| link.answered() > link.started + LINK_RTT_KNOWN_AFTER);
         let (distant, near): (Vec<_>, Vec<_>) = settled
             .map(|link| (link.incarnation_id.name.clone(), link.round_trip()))
             .partition(|it| it.1 > SAME_SITE_ADVISED_RTT_MAX);
-        if near.is_empty() { Vec::new() } else { distant }
+        let is_still_near =
+            |(name, _): &(NodeName, Duration)| latest(name).is_some_and(|it| it <= SAME_SITE_ADVISED_RTT_MAX);
+        if !distant.is_empty() && near.iter().any(is_still_near) { distant } else { Vec::new() }
     }
 }

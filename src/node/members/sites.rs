@@ -27,12 +27,15 @@ pub async fn sites_view_summed_over_site(cluster: &Cluster) -> SitesView {
 
 /// Returns the sites, with the numbers of this node alone.
 pub fn sites_view_of_this_node(cluster: &Cluster) -> SitesView {
+    let members = std::cell::LazyCell::new(|| cluster.sets.status(crate::machine::clock::now()).members);
+    let distant =
+        cluster.context.distant_peers(|name| members.iter().rfind(|it| it.replica.name == *name)?.rtt);
     SitesView {
         site: cluster.context.site().name().to_string(),
         copies_across: cluster.context.site().copies_across && !cluster.replicas.has_peers_in_site(),
         sites: cluster.context.sites.statuses().iter().map(site).collect(),
         missing: Vec::new(),
-        distant: cluster.context.distant_peers().iter().map(|(name, _)| name.to_string()).collect(),
+        distant: distant.iter().map(|(name, _)| name.to_string()).collect(),
     }
 }
 
