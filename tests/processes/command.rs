@@ -364,7 +364,7 @@ fn dev_lays_a_chain_that_loses_packets_and_keeps_its_shape() {
     let nodes = || output(&["nodes", "--http", &format!("127.0.0.1:{}", base + 16_200)]).1;
     wait_until("the second passes on between the ends", || nodes().contains("via node2@127.0.0.1"));
     dev.types("lose 20");
-    dev.line_with("the cables lose 20 % of the packets");
+    dev.line_with("the network loses 20 % of the packets");
     dev.types("cut 2 3");
     wait_until("the third is gone", || nodes().contains("dead"));
     dev.types("heal");

@@ -39,6 +39,7 @@ pub(super) enum DevConsoleCommand {
 impl DevConsoleCommand {
     /// Parses a line. `nodes` is the number of nodes. Returns `None` for an empty line.
     pub(super) fn parse(line: &str, nodes: u16) -> Option<Result<DevConsoleCommand, String>> {
+        let line = line.to_lowercase();
         let words: Vec<&str> = line.split_whitespace().collect();
         let index = |word: &str| match word.trim_start_matches("node").parse::<u16>() {
             Ok(number) if (1..=nodes).contains(&number) => Ok(number - 1),
@@ -71,7 +72,8 @@ impl DevConsoleCommand {
             ["heal"] => Some(Ok(DevConsoleCommand::Heal)),
             ["kill", node] => Some(index(node).map(DevConsoleCommand::Kill)),
             ["start", node] => Some(index(node).map(DevConsoleCommand::Start)),
-            _ => Some(Err(DEV_CONSOLE_HELP.to_owned())),
+            ["help"] => Some(Err(DEV_CONSOLE_HELP.to_owned())),
+            _ => Some(Err(format!("\"{}\" is not a command: {DEV_CONSOLE_HELP}", words.join(" ")))),
         }
     }
 }
@@ -103,6 +105,7 @@ mod tests {
     fn commands_are_parsed_and_mistakes_are_explained() {
         assert_eq!(DevConsoleCommand::parse("cut 3", 3), Some(Ok(DevConsoleCommand::CutOff(2))));
         assert_eq!(DevConsoleCommand::parse(" cut  node1 2 ", 3), Some(Ok(DevConsoleCommand::Cut(0, 1))));
+        assert_eq!(DevConsoleCommand::parse("CUT Node3", 3), Some(Ok(DevConsoleCommand::CutOff(2))));
         assert_eq!(DevConsoleCommand::parse("lose 20", 3), Some(Ok(DevConsoleCommand::Lose(20))));
         assert_eq!(DevConsoleCommand::parse("heal", 3), Some(Ok(DevConsoleCommand::Heal)));
         assert_eq!(DevConsoleCommand::parse("kill 2", 3), Some(Ok(DevConsoleCommand::Kill(1))));

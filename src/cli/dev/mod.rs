@@ -205,7 +205,7 @@ impl DevArgs {
             }
             Some(Ok(DevConsoleCommand::Lose(percent))) => {
                 cables.network.set_loss(percent.into());
-                format!("the cables lose {percent} % of the packets")
+                format!("the network loses {percent} % of the packets")
             }
             Some(Ok(DevConsoleCommand::Network(_))) if self.sites > 1 => {
                 "sites have WAN links: use slow, thin and lose".to_owned()
@@ -223,7 +223,7 @@ impl DevArgs {
                 false => format!("node{} does not run", node + 1),
             },
             Some(Ok(DevConsoleCommand::Start(node))) if nodes.is_running(node) => {
-                format!("node{} runs", node + 1)
+                format!("node{} is running already", node + 1)
             }
             Some(Ok(DevConsoleCommand::Start(node))) => match nodes.start([node], cables).await {
                 Ok(()) => format!("node{} is back", node + 1),

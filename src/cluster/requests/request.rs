@@ -133,7 +133,7 @@ pub enum NoResponseReason {
     #[error("there is no way to it, neither a link nor a node that relays")]
     NoWay,
     /// The node was asked, and has not answered in time.
-    #[error("it has not answered in time")]
+    #[error("the request has timed out")]
     Late,
     /// The node has too many requests, is ending, or its response is too long.
     #[error("it cannot answer now")]

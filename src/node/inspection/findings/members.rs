@@ -162,7 +162,7 @@ impl HealthFindings<'_> {
                 false,
                 guide::UNREACHABLE,
                 format!("No answer from {names}: {reason}."),
-                "If this continues, check the log of that node.",
+                "A slow or busy network can cause this. If it continues, check the log there.",
             );
         }
         if let Some((_, nodes)) = self.sum(|it| it.stats.divergence_total) {
@@ -197,8 +197,7 @@ impl HealthFindings<'_> {
             }
             ClusterState::Partitioned if self.all.iter().any(|it| it.critical) => {}
             ClusterState::Partitioned => {
-                let advice =
-                    "Other nodes do not reach it, although this one does: `rumormq nodes` shows the links.";
+                let advice = "The nodes disagree on this, which is normal for some seconds after a failure or a heal. If it lasts, `rumormq nodes` shows the links.";
                 self.add(true, guide::UNREACHABLE, text, advice);
             }
         }
