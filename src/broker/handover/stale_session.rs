@@ -342,7 +342,7 @@ impl SessionInstaller {
     }
 
     /// Adds and ends subscriptions where the client's last change is in `other`, another state of its session. That
-    /// state has this claim and this [beginning](crate::broker::sessions::Lineage::began). Returns the sequence number
+    /// state has this claim and this beginning (`SessionLineage::began`). Returns the sequence number
     /// of the last new route, if there is one.
     fn merge_subscriptions(
         &self,

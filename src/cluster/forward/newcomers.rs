@@ -1,4 +1,4 @@
-//! Serves [newcomers](crate::cluster::membership::Newcomers), the members and groups that appeared while this node was
+//! Serves newcomers, the members and groups that appeared while this node was
 //! down. They get the publishes that this node has kept in its stream to itself.
 
 use std::sync::Arc;
