@@ -359,7 +359,7 @@ def grafana(case: Case, page: Page) -> None:
     case.start(second, "rumormq run --data-dir data --invite-file invitation")
     for name in ("prometheus.yml", "rumormq.rules.yml"):
         first.write(f"dashboards/prometheus/{name}", (TOP / "dashboards/prometheus" / name).read_text())
-    case.shows("both nodes are listed", first, page.block(), '"targets"', 2)
+    case.shows("both nodes are listed", first, "curl http://127.0.0.1:18083/api/v1/prometheus/targets", '"targets"', 2)
     case.start(first, page.block(), "Server is ready")
     query = f"curl -fs {page.quote('http://127.0.0.1:9090')}/api/v1/query?query=rumormq_converged"
     case.shows("Prometheus has both nodes", first, query, '"instance"', 2)
