@@ -147,6 +147,8 @@ fn drain(messages: u32, link: Option<&str>) {
     }
     let mut away = subscriber(n3, "away", &["a"], Q1);
     let mut live = subscriber(n3, "live", &["live"], Q1);
+    // Its message waits behind the whole backlog, which takes ten times as long on a busy machine.
+    live.stream().set_read_timeout(Some(6 * PATIENCE)).expect("a timeout above zero");
     let mut at_most_once = subscriber(n3, "at most once", &["at-most-once"], Q0);
     let mut elsewhere = subscriber(n2, "elsewhere", &["elsewhere"], Q1);
     host.isolate();
