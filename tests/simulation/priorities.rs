@@ -1,5 +1,6 @@
 //! The settings `urgent` and `latest_only`. All other settings have their defaults, and each test prints its figures.
 
+use rumormq::admin::view::MemberState;
 use rumormq::config::{Config, TopicFilter};
 use rumormq::emulation::NetworkProfile;
 use support::random::Random;
@@ -144,6 +145,32 @@ fn a_topic_in_both_lists_never_goes_back_to_an_older_value() {
         let positions =
             Vec::from_iter(script.payloads(&office).iter().filter_map(|it| it.parse::<u8>().ok()));
         assert!(positions.is_sorted() && positions.last() == Some(&39), "{positions:?}");
+    });
+}
+
+/// Paths change several times after the heal, so the vehicle sends its stream again while a hop still has the first copy.
+#[test]
+#[ignore = "slow"]
+fn the_last_position_arrives_although_its_stream_is_sent_twice() {
+    isolated(|seed| {
+        let mut script = on("radio", seed, 4, with_classes);
+        let (office, car) = (office(&mut script, 1), script.client(2, "car"));
+        for trip in 1..=60 {
+            script.separate(&[2], &[1, 3, 4], true);
+            for topic in ["plant/2/position", "plant/2/log"] {
+                for number in 1..=200 {
+                    car.send(topic, &format!("{topic} {trip} {number}"));
+                    script.nodes.world.run(10);
+                }
+            }
+            script.awaits("all acknowledgements", MINUTE, |_| car.answers() >= 400 * trip);
+            script.awaits("the partition", MINUTE, |it| it.state(1, 2) == Some(MemberState::Dead));
+            script.separate(&[2], &[1, 3, 4], false);
+            script.awaits("the log", MINUTE, |_| office.has_got(&format!("plant/2/log {trip} 200")));
+            assert!(office.has_got(&format!("plant/2/position {trip} 200")), "trip {trip}");
+            script.nodes.world.run(MINUTE);
+        }
+        assert!(script.nodes.metric(1, "forward_duplicate_total") > Some(0.0), "no stream was sent twice");
     });
 }
 

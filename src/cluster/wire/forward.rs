@@ -284,6 +284,13 @@ pub fn replaceable_topic(frame: &[u8]) -> Option<(&str, bool)> {
     (after.is_none() && head.shares.is_empty()).then_some((head.topic, head.retain))
 }
 
+/// Returns whether one forward comes after another one in their stream. A stream that is sent again on a new
+/// path repeats forwards, so the order of arrival does not tell. Forwards with QoS 0 have only their publishes' numbers.
+pub fn is_later_forward(frame: &[u8], other: &[u8]) -> bool {
+    let place = |frame| ParsedForward::of(frame).map(|it| (it.head.sequence, it.head.publication.number));
+    place(frame).zip(place(other)).is_some_and(|(place, other)| place > other)
+}
+
 /// Returns the frame to send for a forward whose message is left out. It is empty for QoS 0.
 pub fn forward_without_message(frame: &[u8]) -> Vec<u8> {
     ParsedForward::of(frame).map(ParsedForward::without_message).unwrap_or_default()

@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::queue::QueuedFrame;
 use crate::backlog::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages};
-use crate::cluster::wire::forward::{forward_without_message, replaceable_topic};
+use crate::cluster::wire::forward::{forward_without_message, is_later_forward, replaceable_topic};
 use crate::cluster::wire::origin_id_of;
 
 /// The bytes that one origin may send in a round. Routed messages with QoS 0 have a share of their own.
@@ -48,7 +48,9 @@ impl FairQueue {
         };
         let older = newest.handle_queued(message, front.arrival - 1).pop()?;
         let at = frames.binary_search_by_key(&older, |it| it.arrival).ok()?;
-        let replaced = frames.get_mut(at)?;
+        // The receiver ignores a position that it has passed, so a repeat cannot stand in for the forward.
+        let is_later = is_later_forward(&new.frame, &frames.get(at)?.frame);
+        let replaced = frames.get_mut(at).filter(|_| is_later)?;
         let rest = Bytes::from(forward_without_message(&replaced.frame));
         let freed = replaced.frame.len().checked_sub(rest.len())?;
         replaced.frame = rest;

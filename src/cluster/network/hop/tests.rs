@@ -10,6 +10,7 @@ use super::{
     HopDecoderOutput, HopDrops, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize, SlowHopReader,
     SlowHopWriter,
 };
+use crate::backlog::LatestOnlyTopics;
 use crate::cluster::network::link::MalformedWanFrame;
 use crate::cluster::wire::forward::{
     self, ForwardPosition, ForwardSkip, PublishNumberAndStamp, append_forward_frame,
@@ -19,7 +20,7 @@ use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
 use crate::codec::packet::{PropertySet, QoS};
 use crate::message::ApplicationMessage;
-use crate::topic::Topic;
+use crate::topic::{Topic, TopicFilter};
 
 use proptest::prelude::*;
 
@@ -120,6 +121,32 @@ fn the_wait_for_a_hop_counts_against_message_expiry() {
     });
     assert_eq!(Vec::from_iter(sent), ["ForwardSkip { to: 1, after: 0 }", "2 Some(58s)", "3 None"]);
     assert_eq!((dropped.expired, queue.routed_bytes()), (2, 0));
+}
+
+#[test]
+fn a_repeated_forward_replaces_only_earlier_ones_of_its_stream() {
+    let (setting, now) = (Arc::new(LatestOnlyTopics::default()), Instant::now());
+    setting.filters.replace(&[TopicFilter::parse("position").unwrap()]);
+    let mut queue = HopQueue::new(setting);
+    for sequence in [1, 2, 3, 3, 1, 2, 3] {
+        let message = ApplicationMessage {
+            topic: Topic::new("position").unwrap(),
+            payload: b"52.5,13.4",
+            backing: None,
+            qos: QoS::AtLeastOnce,
+            retain: false,
+            properties: &PropertySet::EMPTY,
+            expires_at: None,
+        };
+        let publication = PublishNumberAndStamp { number: 2 * sequence, retained: None };
+        let mut frame = Vec::new();
+        append_forward_frame(&mut frame, ForwardPosition { sequence, publication }, &message, None, now)
+            .unwrap();
+        queue.push(&way(1, 9), &frame, now);
+    }
+    let has_message = std::iter::from_fn(|| queue.pop(false, &mut HopDrops::default(), now))
+        .map(|queued| frame::LinkFrame::parse(&queued.frame).unwrap().unwrap().0.kind == kind::FORWARD);
+    assert_eq!(Vec::from_iter(has_message), [false, false, true, true, false, false, true]);
 }
 
 #[test]
