@@ -35,6 +35,7 @@ def test_a_will_ends_with_its_right(site):
     for client in clients:
         client.socket.shutdown(socket.SHUT_RDWR)
     until("both have left", lambda: len(node.view("clients")["clients"]) == 1)
+    received(watcher, "offline")  # A client leaves the list just before its will is published.
     node.publish("end")
     received(watcher, "end")
     assert watcher.pairs == {(b"lamp", b"offline"), (b"end", b"end")}
