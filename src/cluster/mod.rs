@@ -216,7 +216,9 @@ impl SetWatcher for Cluster {
     }
 
     fn handle_claim_ended(&self, latest: &Winner) {
-        self.handovers.handle_claims_cleared(latest);
+        if let Ok(id) = std::str::from_utf8(latest.entry.key()) {
+            self.handovers.handle_claims_cleared(id);
+        }
     }
 
     fn handle_own_new_incarnation(&self) {

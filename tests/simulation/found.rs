@@ -6,7 +6,8 @@ use rumormq::emulation::NetworkProfile;
 use crate::histories::{self, declare, expect, start_reader};
 use crate::isolation::{isolated, run_if_isolated};
 use crate::journal::Journal;
-use crate::laws::{leave_session, notices, publish, stop};
+use crate::laws::{gets, leave_session, notices, publish, stop};
+use crate::mqtt::EXPIRY_SECS;
 use crate::networks::{MINUTE, named};
 use crate::nodes::Nodes;
 use crate::rules::lasting;
@@ -157,5 +158,33 @@ fn a_reader_gets_the_records_of_a_leaving_node_before_its_slow_keeper_has_them()
         script.nodes.world.run(100);
         let reader = script.connect(other, lasting("reader"));
         expect(script, &reader, 0..10);
+    });
+}
+
+/// The first node takes its claim back before it has heard of the second one's, and so hides that, too.
+#[test]
+#[ignore = "slow"]
+fn a_session_finds_its_client_after_an_abandoned_connect_on_another_node() {
+    isolated(|seed| {
+        for retries_after in [50, 200, 400, 800] {
+            let script = &mut Script::new(seed, 4, |_| {});
+            leave_session(script, 1, "c", "a");
+            publish(script, 1, "a", 0..5);
+            let holders = [1, script.keeper_of(1)];
+            let others = Vec::from_iter((1..=4).filter(|it| !holders.contains(it)));
+            let (first, second) = (others[0], others[1]);
+            script.separate(&holders, &others, true);
+            script.separate(&[first], &[second], true);
+            let abandoned = script.begin_connect(first, lasting("c"), EXPIRY_SECS);
+            script.nodes.world.run(retries_after);
+            script.nodes.world.kill(abandoned.host);
+            let client = script.connect(second, lasting("c"));
+            script.subscribe(&client, "a");
+            script.nodes.world.run(SOON);
+            script.separate(&[first], &[second], false);
+            script.nodes.world.run(4 * SOON);
+            script.separate(&holders, &others, false);
+            gets(script, &client, 0..5, MINUTE);
+        }
     });
 }

@@ -183,6 +183,14 @@ impl Script {
 
     /// Like [`Script::connect`]. A persistent session has this expiry interval.
     pub fn connect_for(&mut self, node: HostId, login: Login<'static>, expiry_secs: u32) -> Client {
+        let client = self.begin_connect(node, login, expiry_secs);
+        self.awaits("CONNACK", self.connect_within, |_| client.answers() > 0);
+        let had_session = client.seen.lock().had_session;
+        Client { had_session, ..client }
+    }
+
+    /// Like [`Script::connect_for`], but does not wait for the CONNACK.
+    pub fn begin_connect(&mut self, node: HostId, login: Login<'static>, expiry_secs: u32) -> Client {
         self.last_client += 1;
         let (orders, ordered) = mpsc::unbounded_channel();
         let client = Client { host: self.last_client, had_session: false, orders, seen: Arc::default() };
@@ -190,9 +198,7 @@ impl Script {
         self.nodes
             .world
             .start(client.host, async move { drop(serve(node, (login, expiry_secs), ordered, seen).await) });
-        self.awaits("CONNACK", self.connect_within, |_| client.seen.lock().answers > 0);
-        let had_session = client.seen.lock().had_session;
-        Client { had_session, ..client }
+        client
     }
 
     /// Connects a client whose session ends with its connection.

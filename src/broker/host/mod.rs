@@ -168,6 +168,11 @@ impl SessionHost for ClusterHost {
         Some((state.connected(&client), state.attachment.is_some()))
     }
 
+    fn is_persistent(&self, id: &str) -> bool {
+        let client = self.0.upgrade().and_then(|broker| broker.sessions.find(id));
+        client.is_some_and(|client| !client.lock().record.expiry.is_zero())
+    }
+
     fn set_claim(&self, id: &str, claim: Stamp) {
         if let Some(client) = self.0.upgrade().and_then(|broker| broker.sessions.find(id)) {
             client.set_claim(claim);

@@ -203,6 +203,7 @@ impl Handovers {
         {
             // Takes the claim back without discarding anything: other nodes keep the session, or older versions of it.
             self.sets.retire_claim(id, claimed.stamp, Stamp::default(), clock::now());
+            self.handle_claims_cleared(id);
         }
     }
 

@@ -218,7 +218,7 @@ impl SessionSendDriver<'_> {
         let own = self.handovers.context.host.session_claim(self.id);
         let end = own.filter(|_| owner.is_none()).and_then(|own| self.handovers.sets.end_of(self.id, own));
         let (connected, is_connected) = self.handovers.context.host.connection(self.id).unwrap_or_default();
-        let lacks_claim = self.handovers.sets.lacks_claim(self.id, self.handovers.context.has_sites());
+        let lacks_claim = self.handovers.sets.lacks_claim(self.id);
         SessionClaims { owner, own, connected, is_connected, end, lacks_claim }
     }
 

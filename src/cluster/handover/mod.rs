@@ -228,13 +228,10 @@ impl Handovers {
         self.begin_session_send(id);
     }
 
-    /// Handles that a session has no valid claim any more. The session here has ended if there was a later claim, even
-    /// a brief one. Otherwise it needs a new claim, by which other sites find it.
-    pub(super) fn handle_claims_cleared(&self, latest: &Winner) {
-        let Ok(id) = std::str::from_utf8(latest.entry.key()) else { return };
-        let end = Claim::of(latest);
-        let is_concerned = |own| end.discards(own) || end.value.adopts || self.context.has_sites();
-        if self.context.host.session_claim(id).is_some_and(is_concerned) {
+    /// Handles that a session has no valid claim any more. Either the session here has ended with that, or it is claimed
+    /// again. A claim that is taken back also hides those that other nodes have made meanwhile.
+    pub(super) fn handle_claims_cleared(&self, id: &str) {
+        if self.context.host.session_claim(id).is_some() {
             self.begin_session_send(id);
         }
     }

@@ -125,6 +125,9 @@ pub trait SessionHost {
     /// Returns the claim with which the client has last connected to its session here, and whether it is connected.
     fn connection(&self, id: &str) -> Option<(Stamp, bool)>;
 
+    /// Returns whether a client has a session here that outlasts its connection.
+    fn is_persistent(&self, id: &str) -> bool;
+
     /// Notes that this node has claimed a session again.
     fn set_claim(&self, id: &str, claim: Stamp);
 

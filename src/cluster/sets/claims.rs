@@ -18,7 +18,7 @@ pub struct ClaimValue {
     /// continued elsewhere and has ended.
     pub discard_below: Stamp,
     /// Whether the node has claimed the session without a CONNECT, for example from a node that leaves. In a tombstone,
-    /// it means that the session may continue on its former node.
+    /// it tells nodes of 0.1.3 that the session may continue on its former node.
     pub adopts: bool,
     /// The wills of sessions with older claims than this must not be published. The client has been connected since, so
     /// they are no longer true. Later claims keep this limit, because the node that has such a session may only see the
@@ -359,12 +359,11 @@ impl ReplicatedSets {
         persistent.map(|claim| (String::from_utf8_lossy(claim.key()).into_owned(), claim.stamp())).collect()
     }
 
-    /// Returns whether a session on this node has no owner and has to be claimed again. That is needed with sites,
-    /// which find a session only by its claim, and after a node that had adopted the session has let its own version
-    /// expire.
-    pub(crate) fn lacks_claim(&self, id: &str, has_sites: bool) -> bool {
-        self.session_owner(id).is_none()
-            && (has_sites || self.latest_claim(id).is_some_and(|it| it.value.adopts))
+    /// Returns whether a session on this node has no owner and has to be claimed again. Without a claim, two persistent
+    /// sessions of a client would never meet, and other sites would find no session at all. Do not call this while a
+    /// client is locked.
+    pub(crate) fn lacks_claim(&self, id: &str) -> bool {
+        self.session_owner(id).is_none() && (self.context.has_sites() || self.context.host.is_persistent(id))
     }
 
     /// Returns the name of the node that owns a session. Do not call this while a client is locked.
