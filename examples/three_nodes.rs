@@ -95,10 +95,7 @@ async fn connect(id: &str, node: &Node, filters: &[&str]) -> Result<Client, Box<
 
 impl Client {
     /// Returns the next packet that `wanted` recognises.
-    async fn next<T>(
-        &mut self,
-        wanted: impl Fn(&Packet) -> Option<T>,
-    ) -> Result<T, rumqttc::ConnectionError> {
+    async fn next<T>(&mut self, wanted: impl Fn(&Packet) -> Option<T>) -> Result<T, Box<dyn Error>> {
         loop {
             if let Event::Incoming(packet) = self.events.poll().await?
                 && let Some(found) = wanted(&packet)

@@ -12,7 +12,7 @@ jobs:
   packages:
     runs-on: ubuntu-24.04
     # The packages need the C library of the system that builds them, or a later one.
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6

@@ -177,7 +177,7 @@ mod tests {
             dots in proptest::collection::btree_set(prop_oneof![0u64..100, 0u64..1_000_000, any::<u64>()], 0..300)
         ) {
             let list = DotList::new(dots.iter().copied().collect());
-            let bytes = postcard::to_stdvec(&list).unwrap();
+            let bytes = postcard::to_vec(&list).unwrap();
             prop_assert!(bytes.len() <= list.written_len() + 2);
             prop_assert_eq!(postcard::from_bytes::<DotList>(&bytes).unwrap(), list);
 
@@ -185,14 +185,14 @@ mod tests {
             dots.iter().for_each(|dot| builder.push(*dot));
             let stated = builder.written_len();
             let bitmap = builder.finish();
-            let bytes = postcard::to_stdvec(&bitmap).unwrap();
+            let bytes = postcard::to_vec(&bitmap).unwrap();
             prop_assert!(bytes.len() <= stated + 16, "{} bytes, stated {}", bytes.len(), stated);
             prop_assert_eq!(postcard::from_bytes::<DotBitmap>(&bytes).unwrap(), bitmap);
         }
 
         #[test]
         fn garbage_is_refused_without_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
-            let mut framed = postcard::to_stdvec(&bytes.len()).unwrap();
+            let mut framed = postcard::to_vec(&bytes.len()).unwrap();
             framed.extend(&bytes);
             let _ = postcard::from_bytes::<DotList>(&bytes);
             let _ = postcard::from_bytes::<DotBitmap>(&framed);
@@ -204,7 +204,7 @@ mod tests {
         ) {
             let mut builder = DotBitmapBuilder::new();
             dots.iter().for_each(|dot| builder.push(*dot));
-            let mut bytes = postcard::to_stdvec(&builder.finish()).unwrap();
+            let mut bytes = postcard::to_vec(&builder.finish()).unwrap();
             let at = at.index(bytes.len());
             bytes[at] = byte;
             if let Ok(bitmap) = postcard::from_bytes::<DotBitmap>(&bytes) {

@@ -182,7 +182,7 @@ mod tests {
                 "030103614068ac0201000701090103624068ac02010103634068ac020103644068ac02",
             ),
         ] {
-            let bytes = postcard::to_stdvec(&message).unwrap();
+            let bytes = postcard::to_vec(&message).unwrap();
             let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
             assert!(hex.starts_with(written), "{message:?} is written as {hex}");
             assert_eq!(postcard::from_bytes(&bytes[..written.len() / 2]), Ok(message));

@@ -70,8 +70,7 @@ impl PeriodicWorkWatch {
     /// Takes the pending signal at the start of a run of the task. Returns whether activity has caused this run.
     pub fn begin_round(&mut self) -> bool {
         let even = |epoch: u64| epoch.next_multiple_of(2);
-        let (Ok(epoch) | Err(epoch)) =
-            self.activity.epoch.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |it| Some(even(it)));
+        let epoch = self.activity.epoch.update(Ordering::SeqCst, Ordering::SeqCst, even);
         let is_new = std::mem::replace(&mut self.seen, even(epoch)) != self.seen;
         std::mem::replace(&mut self.lingers, is_new) || is_new
     }

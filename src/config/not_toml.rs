@@ -43,7 +43,7 @@ pub(super) fn find_other_broker_line(content: &str) -> Option<(usize, &'static s
         // Access rules and statements in a text of several lines look like settings of others.
         let was_in_text = is_in_text;
         is_in_text ^= (line.matches("'''").count() + line.matches("\"\"\"").count()) % 2 == 1;
-        let line = Some(line.trim()).filter(|_| !was_in_text)?;
+        let line = (!was_in_text).then(|| line.trim())?;
         let end = line.find([' ', '\t', '=', '{']).unwrap_or(line.len());
         let (word, rest) = (&line[..end], line[end..].trim_start());
         let broker = match rest.chars().next()? {

@@ -176,7 +176,7 @@ impl EdgeRetainedMirror {
     /// Returns when [`EdgeRetainedMirror::poll`] has work, or `output` is waiting.
     pub fn due(&self, now: Instant) -> Option<Instant> {
         let is_busy = !self.output.is_empty() || self.round.as_ref().is_some_and(|it| it.is_ended.is_some());
-        let round = Some(self.next_round).filter(|_| !self.sent.is_empty());
+        let round = (!self.sent.is_empty()).then_some(self.next_round);
         [is_busy.then_some(now), round, self.question.as_ref().map(|_| self.next_answer)]
             .into_iter()
             .flatten()

@@ -66,7 +66,7 @@ pub struct EdgeSelfReport {
 
 impl EdgeControlMessage {
     fn encode(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).expect("memory takes any bytes")
+        postcard::to_vec(self).expect("memory takes any bytes")
     }
 }
 

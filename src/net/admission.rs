@@ -141,7 +141,7 @@ impl ConnectionAdmission {
             admits_consumer,
             listener: Some(port.listener.clone()),
             port: Some(port.number),
-            _used: Some(used).filter(|_| is_open || admits_consumer),
+            _used: (is_open || admits_consumer).then_some(used),
             _permit: None,
             _address: None,
         };

@@ -206,7 +206,7 @@ mod tests {
     #[test]
     fn an_answer_has_the_bytes_of_the_release_before() {
         let released = [1, 3, 1, 1, 1, b'x', 1, 2, b'n', b'o', 0, 0, 1, 1, WriteFailureBlame::Data as u8, 2];
-        assert_eq!(postcard::to_stdvec(&Some(WriteRowsResponse::of(attempt()))).unwrap(), released);
+        assert_eq!(postcard::to_vec(&Some(WriteRowsResponse::of(attempt()))).unwrap(), released);
     }
 
     #[test]

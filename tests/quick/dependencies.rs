@@ -22,32 +22,32 @@ const LICENCES: [&str; 11] = [
 
 /// Crates in several versions, by the crate that needs the old one. A new one needs a reason: it costs time to build
 /// and bytes in the program.
-const SEVERAL_VERSIONS: [(&str, &[&str]); 8] = [
+const SEVERAL_VERSIONS: [(&str, &[&str]); 9] = [
+    ("ring", &["getrandom"]),
+    ("hyper and parking_lot", &["smallvec"]),
+    ("mdns-sd", &["if-addrs"]),
+    ("chitchat", &["itertools", "lru", "zstd", "zstd-safe"]),
+    ("rumqttc, which only tests and the fuzzer link", &["flume"]),
     (
-        "snow",
+        "krafka",
         &[
-            "aead",
-            "blake2",
+            "base64",
             "block-buffer",
-            "chacha20",
-            "chacha20poly1305",
-            "cipher",
             "cpufeatures",
             "crypto-common",
             "digest",
-            "getrandom",
-            "inout",
-            "poly1305",
+            "hmac",
+            "lz4_flex",
+            "rand",
+            "rand_core",
             "sha2",
-            "universal-hash",
+            "socket2",
+            "thiserror",
+            "thiserror-impl",
         ],
     ),
-    ("chitchat", &["lru", "zstd", "zstd-safe"]),
-    ("rumqttc, which only tests and the fuzzer link", &["flume"]),
-    ("krafka", &["base64", "hmac", "rand", "rand_core", "socket2", "thiserror", "thiserror-impl"]),
     ("tokio-postgres-rustls", &["const-oid", "der", "der_derive", "spki", "x509-cert"]),
     ("prometheus", &["linux-raw-sys", "lock_api", "parking_lot", "parking_lot_core", "rustix"]),
-    ("postcard", &["embedded-io"]),
     ("derive macros", &["syn"]),
 ];
 

@@ -1,7 +1,7 @@
 # syntax=docker/dockerfile:1
 # Builds the image with Docker, without Rust on the machine. Run this in the root of the repository:
 #   docker build -f examples/deploy/container/Dockerfile -t rumormq .
-FROM rust:1.95-bookworm AS build
+FROM rust:1.100-bookworm AS build
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/usr/local/cargo/registry \

@@ -72,7 +72,7 @@ impl DatagramCodec {
     fn serialize(&mut self, message: &MembershipMessage) -> bool {
         self.message.clear();
         match message {
-            MembershipMessage::Notice(notice) => postcard::to_io(notice, &mut self.message).is_ok(),
+            MembershipMessage::Notice(notice) => postcard::to_extend(notice, &mut self.message).is_ok(),
             MembershipMessage::Exchange(message) => {
                 message.serialize(&mut self.message);
                 // Most exchanges end like this. The peer does not wait for the message, and would wake for nothing.

@@ -194,7 +194,7 @@ fn a_snapshot_beyond_the_window_needs_a_bit_for_each_element() {
     let (from, held) = copy.wanted_from();
     let interval = owner.interval(from, held, usize::MAX).unwrap();
     assert_eq!(interval.from, Frontier::START);
-    let bytes = postcard::to_stdvec(&interval).unwrap().len();
+    let bytes = postcard::to_vec(&interval).unwrap().len();
     assert!(bytes < 50_000 / 8 + 1000, "{bytes} bytes for 49,000 live dots");
     pull(&mut copy, &owner, usize::MAX);
     assert_same(&copy, &owner);
@@ -263,7 +263,7 @@ proptest! {
             let (from, held) = copy.wanted_from();
             if let Some(interval) = server.interval(from, held, max_bytes) {
                 prop_assert!(interval.is_well_formed());
-                let bytes = postcard::to_stdvec(&interval).unwrap();
+                let bytes = postcard::to_vec(&interval).unwrap();
                 prop_assert!(bytes.len() <= max_bytes + 100, "{} bytes, asked for {max_bytes}", bytes.len());
                 let read: Interval = postcard::from_bytes(&bytes).unwrap();
                 let outcome = copy.apply(&read);

@@ -51,7 +51,7 @@ impl FrameSocket {
     /// Sends a frame. A frame that the system does not take counts as lost on the network.
     pub fn send(&mut self, to: SocketAddr, frame: &Frame) {
         let mut datagram = Vec::new();
-        self.sealer.seal(&postcard::to_stdvec(frame).expect("a frame is plain data"), &mut datagram);
+        self.sealer.seal(&postcard::to_vec(frame).expect("a frame is plain data"), &mut datagram);
         datagram.insert(0, FRAME_MARK);
         if let Err(error) = self.shared.try_send_to(&datagram, to) {
             tracing::debug!(%to, %error, "a frame is not sent");

@@ -60,9 +60,9 @@ async fn a_large_set_crosses_a_network_that_loses_every_fifth_datagram() {
     let mut second = SharedSet::join(behind).await.unwrap();
     tokio::spawn(async move {
         let mut datagram = vec![0; 1 << 16];
-        for number in 0.. {
+        for number in (0..5).cycle() {
             let (len, from) = lossy.recv_from(&mut datagram).await.unwrap();
-            if number % 5 != 0 {
+            if number != 0 {
                 lossy.send_to(&datagram[..len], if from == port { seed } else { port }).await.unwrap();
             }
         }

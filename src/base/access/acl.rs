@@ -338,7 +338,7 @@ impl Acl {
         if denial < end {
             let sets =
                 subject.conditional.iter().filter(|set| set.disconnects && set.actions.overlaps(action));
-            let roots: SmallVec<[NodeId; 4]> = sets.filter_map(|set| set.roots.denies).collect();
+            let roots: SmallVec<NodeId, 4> = sets.filter_map(|set| set.roots.denies).collect();
             let disconnect = self.index.covering_denial(&roots, subject, wanted);
             if disconnect != AclLineNumber::NONE && disconnect <= self.end_of_denials(denial) {
                 return Err(AclRefusal::Disconnected(disconnect.0));
@@ -357,7 +357,7 @@ impl Acl {
         subject: AclSubject<'_>,
         action: TopicActionSet,
         of: impl Fn(&AclIndexRoots) -> Option<NodeId>,
-    ) -> SmallVec<[NodeId; 4]> {
+    ) -> SmallVec<NodeId, 4> {
         let of_user = match subject.username {
             Some(name) => self.users.get(name),
             None => Some(&self.anonymous),

@@ -171,7 +171,7 @@ mod tests {
 
     #[test]
     fn the_steps_that_earlier_releases_have_stored_are_read() {
-        let stored = postcard::to_stdvec(&vec![(90_000u64, 60_000u64)]).unwrap();
+        let stored = postcard::to_vec(&vec![(90_000u64, 60_000u64)]).unwrap();
         assert_eq!(postcard::from_bytes::<ClockSteps>(&stored).unwrap().skipped_since(0), 60_000);
     }
 }

@@ -328,7 +328,7 @@ mod tests {
             postcard::from_bytes(&[5, 9]),
             Ok(UnclearedLosses { messages: 5, last_ms: 9, possible: 0 })
         );
-        let written = postcard::to_stdvec(&UnclearedLosses { messages: 5, last_ms: 9, possible: 2 }).unwrap();
+        let written = postcard::to_vec(&UnclearedLosses { messages: 5, last_ms: 9, possible: 2 }).unwrap();
         assert_eq!(postcard::from_bytes(&written), Ok((5_u64, 9_u64)));
     }
 }

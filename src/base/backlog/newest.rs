@@ -78,7 +78,7 @@ impl NewestMessages {
 
     /// Notes a message that is appended. `passed` is the last number that the receiver has taken. Returns the numbers of the
     /// messages to remove; [count](NewestMessages::count_replaced) those that are still there.
-    pub fn handle_queued(&mut self, new: LatestOnlyMessage<impl Hash>, passed: u64) -> SmallVec<[u64; 2]> {
+    pub fn handle_queued(&mut self, new: LatestOnlyMessage<impl Hash>, passed: u64) -> SmallVec<u64, 2> {
         if self.prunes_after == 0 {
             self.waiting.retain(|_, it| it.number > passed);
             self.prunes_after = self.waiting.len() + 64;
@@ -87,8 +87,7 @@ impl NewestMessages {
         let topic = self.hasher.hash_one(new.key);
         let origins = if new.is_local { 0..=u64::MAX } else { new.origin..=new.origin };
         let older = self.waiting.extract_if((topic, *origins.start())..=(topic, *origins.end()), |_, _| true);
-        let replaced: SmallVec<[Waiting; 2]> =
-            older.map(|(_, it)| it).filter(|it| it.first > passed).collect();
+        let replaced: SmallVec<Waiting, 2> = older.map(|(_, it)| it).filter(|it| it.first > passed).collect();
         let first = replaced.iter().map(|it| it.first).min().unwrap_or(new.number);
         if self.waiting.len() < NEWEST_TOPICS_MAX {
             self.waiting

@@ -38,10 +38,13 @@ impl<T: BacklogEntry> PackedBacklog<T> {
     /// Packs a backlog for which [`Backlog::may_pack`] holds.
     pub fn new(mut backlog: Backlog<T>, blocks: &Arc<BlockStore>) -> PackedBacklog<T> {
         assert!(backlog.may_pack(), "a backlog in use is packed");
-        let encode = |bytes, run| postcard::to_io(run, bytes).expect("a run can be encoded");
+        let mut runs = Vec::with_capacity(256);
+        for run in backlog.runs() {
+            postcard::to_extend(run, &mut runs).expect("a run can be encoded");
+        }
         let mut packed = PackedBacklog {
             loose: Vec::with_capacity(backlog.loose.len()),
-            runs: backlog.runs().fold(Vec::with_capacity(256), encode).as_slice().into(),
+            runs: runs.as_slice().into(),
             links: backlog.runs().flat_map(MessageRun::blocks).cloned().collect(),
             len: backlog.len() - backlog.loose.len(),
             bytes: backlog.bytes() - backlog.loose_bytes,

@@ -13,7 +13,7 @@ use crate::message::{BLOCK_MESSAGES_MAX, PublishId};
 const BLOCKS_PER_RUN_MAX: usize = 4;
 
 /// The delivery options of a message in one backlog, encoded by the backlog's [entry type](super::BacklogEntry).
-pub type EncodedDelivery = SmallVec<[u8; 16]>;
+pub type EncodedDelivery = SmallVec<u8, 16>;
 
 /// A group of backlog messages without their bodies, which are in blocks. A run never changes, and a clone is cheap. A
 /// deserialized run has to be [linked](MessageRun::link) to its blocks.
@@ -209,7 +209,7 @@ impl MessageRun {
             Some(MessageStub {
                 number: head.first + span.offset + u64::from(at),
                 publish: span.publish.and_then(publish),
-                how: EncodedDelivery::from_slice(head.hows.get(span.how as usize)?),
+                how: EncodedDelivery::from(head.hows.get(span.how as usize)?.as_slice()),
                 is_doubtful: head.is_doubtful,
                 times: head.times,
                 block: self.links.get(span.block as usize)?.clone(),
@@ -303,8 +303,7 @@ impl MessageRunBuilder {
     fn replace_open_span(&mut self, next: Option<ConsecutiveMessages>) {
         if let Some(span) = std::mem::replace(&mut self.open, next) {
             // Writing to memory what serde can express does not fail.
-            self.head.spans = postcard::to_extend(&span, std::mem::take(&mut self.head.spans))
-                .expect("a span can be encoded");
+            postcard::to_extend(&span, &mut self.head.spans).expect("a span can be encoded");
         }
     }
 

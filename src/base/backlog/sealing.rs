@@ -84,7 +84,7 @@ fn create_block(
     is_shared: bool,
     clocks: InstantWallConverter,
 ) -> Option<BlockRef> {
-    let encode = || postcard::to_stdvec(&(clocks.wall_ms, bodies)).expect("bodies can be encoded");
+    let encode = || postcard::to_vec(&(clocks.wall_ms, bodies)).expect("bodies can be encoded");
     (!bodies.is_empty()).then(|| blocks.create(encode().into_boxed_slice().into(), is_shared))
 }
 

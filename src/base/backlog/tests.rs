@@ -128,7 +128,7 @@ fn a_body_is_written_once_however_many_wait_for_it() {
 fn a_run_from_another_node_waits_for_its_block() {
     let (there, here) = (blocks(), blocks());
     let backlog = sealed(&[message(1), message(2)], &there);
-    let written = postcard::to_stdvec(backlog.runs().next().unwrap()).unwrap();
+    let written = postcard::to_vec(backlog.runs().next().unwrap()).unwrap();
     let run = postcard::from_bytes::<MessageRun>(&written).unwrap().link(&here).unwrap();
     assert!(here.load_blocking(&run).is_none());
     here.note_no_peer_has_block(here.next_missing().unwrap());

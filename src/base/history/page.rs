@@ -66,7 +66,7 @@ impl HistoryPageWriter {
         bytes.extend_from_slice(&(topic.len() as u16).to_le_bytes());
         bytes.extend_from_slice(topic.as_bytes());
         let fields = (client, message.qos, message.retain, ForwardedProperties::of(message.properties));
-        postcard::to_io(&fields, &mut *bytes).expect("fields can be written to memory");
+        postcard::to_extend(&fields, &mut *bytes).expect("fields can be written to memory");
         bytes.extend_from_slice(message.payload);
         let length = (bytes.len() - body) as u32;
         bytes[body - 4..body].copy_from_slice(&length.to_le_bytes());

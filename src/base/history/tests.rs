@@ -58,10 +58,8 @@ fn read(nodes: &[&Node], query: &mut HistoryScanQuery) -> Vec<i64> {
                 while let Some(rest) = answer.query_for_record_rest(query) {
                     assert!(answer.append_record_rest(&ask(node, &rest)));
                 }
-                merge.handle_answer(
-                    &name,
-                    postcard::from_bytes(&postcard::to_stdvec(&answer).unwrap()).unwrap(),
-                );
+                merge
+                    .handle_answer(&name, postcard::from_bytes(&postcard::to_vec(&answer).unwrap()).unwrap());
             }
         }
         while let Some(FoundHistorySpan { track, after, stamp, content }) = merge.take() {

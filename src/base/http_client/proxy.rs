@@ -57,7 +57,7 @@ impl ProxiesByScheme {
             list if list.split(',').any(|entry| entry.trim() == "*") => "*,0.0.0.0/0,::/0".to_owned(),
             list => list,
         };
-        let proxied = Matcher::builder().all("proxy.invalid").no(exceptions).build();
+        let proxied = Matcher::builder().all("proxy.invalid").no(exceptions).build_lossy();
         ProxiesByScheme { http: proxy("HTTP_PROXY"), https: proxy("HTTPS_PROXY"), proxied }
     }
 

@@ -44,7 +44,7 @@ pub(super) struct FilterEntry<S> {
     pub(super) locals: SubscriberMap<S, MatchOptions>,
     /// Ascending. Eight fit without an allocation. No cluster has so many peers that inserting in the middle is
     /// expensive.
-    pub(super) peers: SmallVec<[PeerIndex; 8]>,
+    pub(super) peers: SmallVec<PeerIndex, 8>,
     /// The groups of shared subscriptions. Few filters have any.
     pub(super) groups: Option<Box<FilterGroups<S>>>,
 }
@@ -92,7 +92,7 @@ impl<S> Default for FilterEntry<S> {
 
 impl<S: SubscriberKey> FilterEntry<S> {
     fn of_peer(peer: PeerIndex) -> Self {
-        FilterEntry { peers: SmallVec::from_slice(&[peer]), ..FilterEntry::default() }
+        FilterEntry { peers: SmallVec::from([peer]), ..FilterEntry::default() }
     }
 
     /// Returns the receivers in a form that needs no entry, if they have one.
@@ -247,8 +247,8 @@ impl<S: SubscriberKey> FilterTrie<S> {
     ) {
         // A leading wildcard does not match topics that begin with $ [MQTT-4.7.2-1].
         let mut wildcards = !topic.is_system();
-        let mut reached: SmallVec<[NodeId; 16]> = SmallVec::from_slice(&[TREE_ROOT_NODE]);
-        let mut next: SmallVec<[NodeId; 16]> = SmallVec::new();
+        let mut reached: SmallVec<NodeId, 16> = SmallVec::from([TREE_ROOT_NODE]);
+        let mut next: SmallVec<NodeId, 16> = SmallVec::new();
         for level in topic.levels() {
             let hash = hasher.level(level);
             for &id in &reached {

@@ -58,7 +58,7 @@ pub struct MatchedLocalSubscriber<S> {
     pub restricted: bool,
     /// The identifiers of its subscriptions, in no order. An identifier that several subscriptions have is repeated
     /// [MQTT-3.3.4-4].
-    pub identifiers: SmallVec<[NonZeroU32; 4]>,
+    pub identifiers: SmallVec<NonZeroU32, 4>,
 }
 
 /// A filter that matches a topic, with the number of its subscribers and its peers.
@@ -133,7 +133,7 @@ pub struct CombinedSubscriptionOptions {
     pub qos: QoS,
     pub retain_as_published: bool,
     pub restricted: bool,
-    pub identifiers: SmallVec<[NonZeroU32; 4]>,
+    pub identifiers: SmallVec<NonZeroU32, 4>,
 }
 
 impl<'a, S: SubscriberKey> MatchCollector<'a, S> {

@@ -23,7 +23,7 @@ impl PeerIndex {
 
 /// A set of peers, in ascending order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct PeerSet(SmallVec<[PeerIndex; 16]>);
+pub struct PeerSet(SmallVec<PeerIndex, 16>);
 
 impl PeerSet {
     /// Returns whether the set is empty.

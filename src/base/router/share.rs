@@ -129,7 +129,7 @@ pub struct ShareGroup<S> {
     /// The token of the group's messages that were published and delivered on this node.
     pub token: Arc<DeliveryToken>,
     /// Ascending by peer.
-    peers: SmallVec<[PeerGroupMembers; 4]>,
+    peers: SmallVec<PeerGroupMembers, 4>,
     turns: Arc<RoundRobinCounters>,
 }
 
@@ -258,7 +258,7 @@ impl<S> ShareGroup<S> {
             return Some(ShareTarget::Here);
         }
         let is_mixed = self.is_any_member_read_restricted() && self.has_full_access_member();
-        let mut candidates: SmallVec<[ShareCandidate; 8]> = SmallVec::new();
+        let mut candidates: SmallVec<ShareCandidate, 8> = SmallVec::new();
         if here > 0 {
             let since_ms = self.since_ms;
             candidates.push(ShareCandidate {

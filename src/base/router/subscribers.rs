@@ -10,7 +10,7 @@ use super::SubscriberKey;
 
 /// The map. Most filters have one subscriber, so one fits without an allocation.
 pub(super) struct SubscriberMap<S, V> {
-    list: SmallVec<[(S, V); 1]>,
+    list: SmallVec<(S, V), 1>,
     /// The positions in the list, by subscriber. Present only while the list is too long to be searched.
     index: Option<Box<SubscriberIndex>>,
 }
@@ -39,7 +39,7 @@ impl<S: SubscriberKey, V> SubscriberMap<S, V> {
         self.list.iter()
     }
 
-    pub(super) fn into_list(self) -> SmallVec<[(S, V); 1]> {
+    pub(super) fn into_list(self) -> SmallVec<(S, V), 1> {
         self.list
     }
 

@@ -12,7 +12,7 @@ use super::syntax::{Expr, FieldPathStep, Statement};
 use super::{ObjectFields, RowId, RuleFailure, RuleInput, Value};
 
 type Evaluated = Result<Value, RuleFailure>;
-type ColumnCache = SmallVec<[OnceCell<Value>; 8]>;
+type ColumnCache = SmallVec<OnceCell<Value>, 8>;
 
 impl Statement {
     /// Passes each row of the input to `take`. Stops at the first failure, also of `take`.
@@ -143,7 +143,7 @@ impl RowScope<'_, '_> {
                 self.input.json().cloned()
             }
             Expr::Call(function, arguments, regex, at) => {
-                let arguments: SmallVec<[Value; 4]> =
+                let arguments: SmallVec<Value, 4> =
                     arguments.iter().map(|it| self.evaluate(it)).collect::<Result<_, _>>()?;
                 function.call(&SqlFunctionCall {
                     arguments: &arguments,

@@ -135,7 +135,7 @@ impl fmt::Display for RowId {
 }
 
 fn write(item: &impl Serialize, out: &mut BoundedBuffer) -> Result<(), RuleFailure> {
-    postcard::to_io(item, out).map(drop).map_err(|_| RuleFailure::too_long())
+    postcard::serialize_with_flavor(item, out).map_err(|_| RuleFailure::too_long())
 }
 
 fn write_fields(fields: &ObjectFields, out: &mut BoundedBuffer, levels: usize) -> Result<(), RuleFailure> {

@@ -163,6 +163,24 @@ impl io::Write for BoundedBuffer {
     }
 }
 
+impl postcard::ser_flavors::Flavor for &mut BoundedBuffer {
+    type Output = ();
+    type PushError = io::Error;
+    type FinalizeError = std::convert::Infallible;
+
+    fn try_extend(&mut self, bytes: &[u8]) -> io::Result<()> {
+        io::Write::write_all(self, bytes)
+    }
+
+    fn try_push(&mut self, byte: u8) -> io::Result<()> {
+        self.try_extend(&[byte])
+    }
+
+    fn finalize(self) -> Result<(), Self::FinalizeError> {
+        Ok(())
+    }
+}
+
 impl From<&str> for Value {
     fn from(text: &str) -> Value {
         Value::Text(text.into())

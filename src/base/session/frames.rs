@@ -76,7 +76,7 @@ pub struct PublishFrames<'a> {
 struct PublishEncodingCache {
     bytes: Vec<u8>,
     /// One entry for each variant that was needed. There are rarely more than two.
-    entries: SmallVec<[EncodedPublish; 2]>,
+    entries: SmallVec<EncodedPublish, 2>,
 }
 
 /// The options in which encoded forms differ. Packet identifier and topic alias are written into each copy.

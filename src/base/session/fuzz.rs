@@ -28,8 +28,7 @@ pub(crate) fn fuzz(data: &[u8]) {
     });
     let (mut session, mut saved) = (Session::new(limits.clone()), SavedSessionState::default());
     let (mut now, mut slots, mut published) = (Instant::now(), Vec::<AckSlot>::new(), 0);
-    for input in data.chunks_exact(2) {
-        let [kind, value] = [input[0], input[1]];
+    for &[kind, value] in data.as_chunks().0 {
         let id = PacketId::new(u16::from(value % 8) + 1).expect("not zero");
         let qos = if value & 16 == 0 { QoS::AtLeastOnce } else { QoS::ExactlyOnce };
         let reason = if value & 32 == 0 { ReasonCode::Success } else { ReasonCode::UnspecifiedError };

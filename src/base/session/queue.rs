@@ -158,7 +158,8 @@ impl BacklogEntry for QueuedMessage {
     }
 
     fn describe(&self) -> (Option<PublishId>, EncodedDelivery, Option<Instant>) {
-        let how = postcard::to_extend(&(self.qos, self.retain, self.identifiers()), EncodedDelivery::new())
+        let mut how = EncodedDelivery::new();
+        postcard::to_extend(&(self.qos, self.retain, self.identifiers()), &mut how)
             .expect("numbers can be encoded");
         (self.message.publish, how, self.message.taken_at)
     }

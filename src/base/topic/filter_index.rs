@@ -135,8 +135,8 @@ impl<V: Default> FilterIndex<V> {
         fill: Fill<'_>,
         mut accept: impl FnMut(&V) -> Option<R>,
     ) -> Option<R> {
-        let mut reached: SmallVec<[NodeId; 16]> = SmallVec::from_slice(roots);
-        let mut next: SmallVec<[NodeId; 16]> = SmallVec::new();
+        let mut reached: SmallVec<NodeId, 16> = SmallVec::from(roots);
+        let mut next: SmallVec<NodeId, 16> = SmallVec::new();
         for (depth, level) in levels.enumerate() {
             let is_first = depth == 0;
             // A leading wildcard does not match topics that begin with $ [MQTT-4.7.2-1].
@@ -186,8 +186,8 @@ impl<V: Default> FilterIndex<V> {
         looks_max: usize,
         mut accept: impl FnMut(&V) -> Option<R>,
     ) -> Result<Option<R>, FilterSearchLimitExceeded> {
-        let levels: SmallVec<[Level<'_>; 16]> = levels.collect();
-        let mut steps: SmallVec<[FilterSearchStep; 16]> =
+        let levels: SmallVec<Level<'_>, 16> = levels.collect();
+        let mut steps: SmallVec<FilterSearchStep, 16> =
             roots.iter().map(|&root| FilterSearchStep::Below(root, 0)).collect();
         let mut looks = 0;
         while let Some(step) = steps.pop() {
@@ -298,7 +298,7 @@ impl<V: Default> FilterIndex<V> {
     }
 }
 
-fn push_children(steps: &mut SmallVec<[FilterSearchStep; 16]>, first: NodeId, depth: usize) {
+fn push_children(steps: &mut SmallVec<FilterSearchStep, 16>, first: NodeId, depth: usize) {
     if first != TREE_ROOT_NODE {
         steps.push(FilterSearchStep::Children(first, depth));
     }

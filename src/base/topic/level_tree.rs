@@ -70,7 +70,7 @@ impl<N: Default> TopicLevelTree<N> {
     /// Returns the levels that lead to the node, joined by `/`.
     pub(crate) fn path(&self, node: NodeId) -> String {
         let up = std::iter::successors(Some(node), |&node| Some(self.parent(node)));
-        let mut levels: SmallVec<[&str; 16]> =
+        let mut levels: SmallVec<&str, 16> =
             up.take_while(|&node| node != TREE_ROOT_NODE).map(|node| self.level(node)).collect();
         levels.reverse();
         levels.join("/")

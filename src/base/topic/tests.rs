@@ -217,13 +217,13 @@ fn shares() {
 #[test]
 fn serialized_filters_are_checked_when_read() {
     let filter = SubscriptionFilter::parse("$share/g/a/+").unwrap();
-    let bytes = postcard::to_stdvec(&filter).unwrap();
-    assert_eq!(bytes, postcard::to_stdvec("$share/g/a/+").unwrap());
+    let bytes = postcard::to_vec(&filter).unwrap();
+    assert_eq!(bytes, postcard::to_vec("$share/g/a/+").unwrap());
     assert_eq!(postcard::from_bytes::<SubscriptionFilter>(&bytes), Ok(filter));
 
-    let bytes = postcard::to_stdvec("a/b").unwrap();
+    let bytes = postcard::to_vec("a/b").unwrap();
     assert_eq!(postcard::from_bytes(&bytes), Ok(TopicFilter::parse("a/b").unwrap()));
-    let bytes = postcard::to_stdvec("a#").unwrap();
+    let bytes = postcard::to_vec("a#").unwrap();
     assert!(postcard::from_bytes::<TopicFilter>(&bytes).is_err());
     assert!(postcard::from_bytes::<SubscriptionFilter>(&bytes).is_err());
     assert!(postcard::from_bytes::<ShareName>(&bytes).is_err());

@@ -63,7 +63,7 @@ pub struct UnsavedDeliveries {
 
 /// Publishers' turns (bursts of deliveries) that all subscribers have acknowledged. Confirm them after unlocking the
 /// client.
-pub type AcknowledgedTurns = SmallVec<[Arc<UnsavedDeliveryBurst>; 4]>;
+pub type AcknowledgedTurns = SmallVec<Arc<UnsavedDeliveryBurst>, 4>;
 
 impl SessionSaveState {
     /// Marks the session as changed, so that the next batch saves it.

@@ -35,7 +35,7 @@ pub struct PackedOfflineSession {
 /// The messages that were queued for a packed offline session since it was last saved.
 pub struct UnsavedOfflineMessages {
     /// The messages, each with its number.
-    pub messages: SmallVec<[QueuedMessage; 1]>,
+    pub messages: SmallVec<QueuedMessage, 1>,
     /// The session's delivery progress, its version, and whether packet identifiers are reserved. Set only if the
     /// messages begin a new branch of the version, which has to be saved.
     pub progress: Option<Box<(SessionDeliveryProgress, SessionVersion, bool)>>,
@@ -106,7 +106,7 @@ impl PackedOfflineSession {
         {
             return None;
         }
-        let messages: SmallVec<[QueuedMessage; 1]> = self.queue.save_new(&mut head.progress)?.into();
+        let messages: SmallVec<QueuedMessage, 1> = self.queue.save_new(&mut head.progress)?.into();
         let last = messages.last().expect("there is a new message").saved;
         let begins_series = head.version.advance(last, || getrandom::u64().unwrap_or_default());
         let progress = head.progress.stored().filter(|_| begins_series);
@@ -253,5 +253,7 @@ impl ClientState {
 }
 
 fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_io(value, Vec::with_capacity(256)).expect("a head can be encoded")
+    let mut bytes = Vec::with_capacity(256);
+    postcard::to_extend(value, &mut bytes).expect("a head can be encoded");
+    bytes
 }

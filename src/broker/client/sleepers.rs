@@ -108,7 +108,7 @@ impl PackedOfflineSessions {
     /// Returns whether a message of a packed offline session may have expired. If so, the deadline is reset: call
     /// [`PackedOfflineSessions::note_expiry`] for each such session.
     pub fn take_expired(&self, wall_ms: u64) -> bool {
-        self.expires_ms.fetch_update(Relaxed, Relaxed, |at| (at <= wall_ms).then_some(u64::MAX)).is_ok()
+        self.expires_ms.try_update(Relaxed, Relaxed, |at| (at <= wall_ms).then_some(u64::MAX)).is_ok()
     }
 
     /// Brings the next expiry check forward to when the first message in this offline session's backlog expires.

@@ -136,9 +136,9 @@ impl RewriteRuleIndex {
         levels: impl Iterator<Item = Level<'a>>,
         names: ClientIdAndUsername<'_>,
     ) -> RewrittenTopic {
-        let mut positions: SmallVec<[u32; 8]> = SmallVec::new();
+        let mut positions: SmallVec<u32, 8> = SmallVec::new();
         self.by_source.find_covering(&[self.root], levels, &|_| None, |of_source| {
-            positions.extend_from_slice(of_source);
+            positions.extend(of_source);
             None::<()>
         });
         positions.sort_unstable();

@@ -14,8 +14,9 @@ pub fn write(value: &impl Serialize) -> Vec<u8> {
 ///
 /// # Panics
 /// The value's type cannot be encoded. To go on without it would lose what was promised.
-pub fn append_store_value(bytes: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
-    postcard::to_io(value, bytes).expect("a stored value can be encoded")
+pub fn append_store_value(mut bytes: Vec<u8>, value: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(value, &mut bytes).expect("a stored value can be encoded");
+    bytes
 }
 
 /// Calls `take` with each key and value of a table. Counts the values that cannot be decoded or that `take` does not

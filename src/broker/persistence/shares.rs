@@ -125,7 +125,7 @@ impl StoredGroupBacklogs {
     /// Returns the backlog positions of all messages of all groups, as sorted ranges.
     pub fn backlog_position_ranges(&self) -> Vec<RangeInclusive<u64>> {
         let of_run = |run: &MessageRun| match run.last() - run.first() < run.count() as u64 {
-            true => vec![run.first()..=run.last()],
+            true => Vec::from_iter(std::iter::once(run.first()..=run.last())),
             false => run.stubs().iter().map(|stub| stub.number..=stub.number).collect(),
         };
         let mut places: Vec<_> = self.0.values().flat_map(|group| &group.runs).flat_map(of_run).collect();

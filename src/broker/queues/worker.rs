@@ -46,7 +46,7 @@ pub(super) struct Worker<C> {
     receive_maximum: usize,
     in_flight: VecDeque<SentJob>,
     /// The number of the worker's jobs in flight, by queue.
-    counts: SmallVec<[(QueueId, usize); 1]>,
+    counts: SmallVec<(QueueId, usize), 1>,
     window: usize,
     grown_at: Instant,
     /// When the worker's latest burst of acknowledgements began, and how many it has had.

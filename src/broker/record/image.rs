@@ -65,7 +65,7 @@ pub struct WillSnapshot {
 impl SessionSnapshot<PortableQueuedMessage> {
     /// Encodes the session for a move to another node.
     pub fn write(self) -> Option<Vec<u8>> {
-        postcard::to_stdvec(&(0u8, SESSION_SNAPSHOT_FORMAT_VERSION, self)).ok()
+        postcard::to_vec(&(0u8, SESSION_SNAPSHOT_FORMAT_VERSION, self)).ok()
     }
 
     /// Decodes a session that another node has sent.

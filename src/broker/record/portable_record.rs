@@ -68,10 +68,10 @@ impl SessionRecordSnapshot {
         let bytes = match &self.scope {
             _ if !self.readings.is_empty() || marked.iter().any(|it| !it.is_empty()) => {
                 let scope = self.scope.as_ref().map_or(("", ""), |it| (&*it.listener, &*it.mountpoint));
-                postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope, &self.readings, marked))
+                postcard::to_vec(&(self, PortableSubscriptions::new(), scope, &self.readings, marked))
             }
-            None => postcard::to_stdvec(self),
-            Some(scope) => postcard::to_stdvec(&(self, PortableSubscriptions::new(), scope)),
+            None => postcard::to_vec(self),
+            Some(scope) => postcard::to_vec(&(self, PortableSubscriptions::new(), scope)),
         };
         bytes.unwrap_or_default()
     }
@@ -168,8 +168,7 @@ mod tests {
             is_prefixed: false,
             corrected_after: 0,
         };
-        let bytes =
-            postcard::to_stdvec(&(SessionRecordSnapshot::default(), vec![("#", with)])).expect("bytes");
+        let bytes = postcard::to_vec(&(SessionRecordSnapshot::default(), vec![("#", with)])).expect("bytes");
         assert_eq!(
             SessionRecordSnapshot::read(&bytes).expect("a record").subscriptions,
             [("#".to_owned(), with)]

@@ -31,7 +31,7 @@ pub fn encode_retained_message(application: &ApplicationMessage<'_>, now: Instan
         properties: ForwardedProperties::of(application.properties),
     };
     // Writing to memory what serde can express does not fail.
-    let mut value = postcard::to_stdvec(&head).expect("a head can be encoded");
+    let mut value = postcard::to_vec(&head).expect("a head can be encoded");
     value.extend_from_slice(application.payload);
     value
 }

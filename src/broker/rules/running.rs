@@ -120,7 +120,7 @@ impl RuleRunner {
         rules: &[Arc<SqlRule>],
         input: &RuleInput<'_>,
         cause: Option<&RowOrigin>,
-    ) -> SmallVec<[RuleRunResult; 4]> {
+    ) -> SmallVec<RuleRunResult, 4> {
         let client = if let Value::Text(id) = input.field("clientid") { id } else { Default::default() };
         let run = |rule: &Arc<SqlRule>| {
             let mut origin = cause
@@ -148,7 +148,7 @@ impl RuleRunner {
         mut next_id: impl FnMut() -> RowId,
     ) -> RuleRunResult {
         rule.counts.matched.fetch_add(1, Relaxed);
-        let (mut rows, mut bytes) = (SmallVec::<[Bytes; 1]>::new(), 0);
+        let (mut rows, mut bytes) = (SmallVec::<Bytes, 1>::new(), 0);
         let origin = RowOrigin {
             properties: rule.keeps_properties.then(|| RulePublishProperties::of(input).into()),
             ..origin

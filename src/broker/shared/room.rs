@@ -21,7 +21,7 @@ pub(super) struct GroupMemberCapacity {
     connected: usize,
     offline: usize,
     /// The peers that already have as many of the group's messages as their members may hold.
-    full: SmallVec<[PeerIndex; 4]>,
+    full: SmallVec<PeerIndex, 4>,
 }
 
 impl GroupMemberCapacity {

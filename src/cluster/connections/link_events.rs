@@ -31,7 +31,7 @@ impl Cluster {
         let forwards_received = self.streams.inbound().received();
         let node = self.sets.node();
         // Writing to memory does not fail.
-        let gossip = postcard::to_stdvec(&node.hello(clock::now())).unwrap_or_default();
+        let gossip = postcard::to_vec(&node.hello(clock::now())).unwrap_or_default();
         LinkHello {
             cluster: self.context.config.cluster.clone(),
             protocol: SUPPORTED_PROTOCOLS,

@@ -160,7 +160,7 @@ impl ClusterContext {
     }
 
     /// Returns the nodes that have matching subscribers.
-    pub fn destinations(&self, matched: &PeerSet) -> SmallVec<[Arc<Peer>; 4]> {
+    pub fn destinations(&self, matched: &PeerSet) -> SmallVec<Arc<Peer>, 4> {
         self.peers.destinations(matched).into_iter().map(|(peer, _)| peer).collect()
     }
 

@@ -339,8 +339,7 @@ impl SessionSendDriver<'_> {
             }
             // Network delays extend the deadline only once an offer is accepted. Before that, repeating the offer costs
             // little.
-            if deadline.has_passed(self.handovers, Some(&owner).filter(|_| offer.is_some() && !is_superseded))
-            {
+            if deadline.has_passed(self.handovers, (offer.is_some() && !is_superseded).then_some(&owner)) {
                 return None;
             }
             match timeout(FENCE_LIVENESS_CHECK_EVERY, self.messages.recv()).await {

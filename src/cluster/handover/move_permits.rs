@@ -40,7 +40,7 @@ impl SessionMovePermits {
             let most = moves_within(delay()).min(CONCURRENT_SESSION_MOVES_MAX);
             self.is_scarce.store(most < CONCURRENT_SESSION_MOVES_MAX, Ordering::Relaxed);
             let admit = |running| (running < most).then_some(running + 1);
-            if let Ok(before) = self.running.fetch_update(Ordering::AcqRel, Ordering::Acquire, admit) {
+            if let Ok(before) = self.running.try_update(Ordering::AcqRel, Ordering::Acquire, admit) {
                 // Wakes another waiting client if there is still room, because the limit may have grown.
                 if before + 1 < most {
                     self.wake_next();

@@ -95,7 +95,7 @@ impl BacklogEntry for GroupBacklogEntry {
     }
 
     fn describe(&self) -> (Option<PublishId>, EncodedDelivery, Option<Instant>) {
-        (self.message.publish, EncodedDelivery::from_slice(&self.key.to_le_bytes()), self.message.taken_at)
+        (self.message.publish, EncodedDelivery::from(self.key.to_le_bytes()), self.message.taken_at)
     }
 
     fn load(

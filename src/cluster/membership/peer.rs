@@ -59,7 +59,7 @@ const BLOCKED_STREAM_PUBLISH_WAIT_MAX: Duration = Duration::from_millis(100);
 const QUEUED_FORWARD_BYTES_MAX: usize = 1 << 20;
 
 /// The peers that get a publish, with the shared subscriptions for which each is to choose a member.
-pub type Destinations = SmallVec<[(Arc<Peer>, Option<Box<ForwardTargetGroups>>); 4]>;
+pub type Destinations = SmallVec<(Arc<Peer>, Option<Box<ForwardTargetGroups>>), 4>;
 
 /// Another node. It outlives its links and incarnations, because streams of forwards are addressed to names.
 #[derive(Debug)]

@@ -98,7 +98,7 @@ impl RequestFormat {
 macro_rules! encode {
     ($format:expr, $value:expr) => {
         $format.wrap(if const { $format.is_binary() } {
-            postcard::to_stdvec($value).ok()
+            postcard::to_vec($value).ok()
         } else {
             serde_json::to_vec($value).ok()
         })

@@ -74,7 +74,7 @@ impl ClaimValue {
 
     /// Encodes the content. Writing to memory does not fail.
     fn write(self) -> Vec<u8> {
-        postcard::to_stdvec(&self).expect("a claim can be encoded")
+        postcard::to_vec(&self).expect("a claim can be encoded")
     }
 }
 

@@ -213,11 +213,11 @@ pub fn decode_member_count(value: &[u8]) -> GroupMemberCount {
 /// versions read, and only if there are any.
 fn encode_member_count(members: GroupMemberCount) -> Vec<u8> {
     // Writing to memory does not fail.
-    let value = postcard::to_stdvec(&members).unwrap_or_default();
     match members.restricted {
-        (0, 0) => value,
-        restricted => postcard::to_extend(&restricted, value).unwrap_or_default(),
+        (0, 0) => postcard::to_vec(&members),
+        restricted => postcard::to_vec(&(&members, restricted)),
     }
+    .unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -228,7 +228,7 @@ mod tests {
     fn earlier_versions_understand_what_is_said_of_members() {
         let members = GroupMemberCount { connected: 300, offline: 2, since_ms: 1 << 40, restricted: (0, 0) };
         let restricted = GroupMemberCount { restricted: (299, 1), ..members };
-        assert_eq!(encode_member_count(members), postcard::to_stdvec(&members).expect("bytes"), "as ever");
+        assert_eq!(encode_member_count(members), postcard::to_vec(&members).expect("bytes"), "as ever");
         for told in [members, restricted] {
             let value = encode_member_count(told);
             assert_eq!(decode_member_count(&value), told);

@@ -16,7 +16,7 @@ impl ReplicatedSets {
     /// This covers connections with claims up to `claim`, and will delays up to `delay`.
     pub fn note_wills_published(&self, of: &IncarnationId, claim: Stamp, delay: Duration, now: Instant) {
         let claim = self.wills_published(of).map_or(claim, |(former, _)| former.max(claim));
-        let remark = postcard::to_stdvec(&(claim, delay)).expect("numbers can be encoded");
+        let remark = postcard::to_vec(&(claim, delay)).expect("numbers can be encoded");
         self.with_replication(now, |it| {
             it.node.clear_saying(SESSION_CLAIMS_SET, key(of).as_bytes(), &remark, clock::cluster_ms(), now)
         });

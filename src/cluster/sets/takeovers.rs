@@ -38,7 +38,7 @@ impl ReplicatedSets {
         while receipts.len() > TAKEOVER_RECORDS_PER_NODE_MAX {
             receipts.pop_first();
         }
-        let value = postcard::to_stdvec(&receipts).expect("receipts are plain data");
+        let value = postcard::to_vec(&receipts).expect("receipts are plain data");
         self.write_access(format!("{TAKEOVER_RECORD_KEY_PREFIX}{}", of.name).as_bytes(), &value, now);
     }
 }

@@ -125,5 +125,5 @@ impl SiteDirectoryNodeEntry {
 
 /// Encodes a key and a value with postcard. That cannot fail for the types used here.
 fn element(key: SiteEntryKey, value: &impl Serialize) -> (Vec<u8>, Vec<u8>) {
-    (postcard::to_stdvec(&key).unwrap_or_default(), postcard::to_stdvec(value).unwrap_or_default())
+    (postcard::to_vec(&key).unwrap_or_default(), postcard::to_vec(value).unwrap_or_default())
 }

@@ -122,7 +122,7 @@ impl BacklogEntry for Forward {
 
     /// Returns the forward's publish ID, retained stamp and time. The ID's origin is 0 if the message carries none.
     fn describe(&self) -> (Option<PublishId>, EncodedDelivery, Option<Instant>) {
-        let how = self.publication.retained.map(|stamp| EncodedDelivery::from_slice(&stamp.0.to_le_bytes()));
+        let how = self.publication.retained.map(|stamp| EncodedDelivery::from(stamp.0.to_le_bytes()));
         (
             Some(PublishId {
                 origin: self.message.publish.map_or(0, |it| it.origin),

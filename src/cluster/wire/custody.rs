@@ -222,7 +222,7 @@ mod tests {
             (ReplicaMessage::Piece(piece), &[15, 1, 2, 1, 3, 1][..]),
             (ReplicaMessage::Ack(1, 2, false), &[16, 1, 2]),
         ] {
-            assert_eq!(postcard::to_stdvec(&message).unwrap(), written);
+            assert_eq!(postcard::to_vec(&message).unwrap(), written);
             assert_eq!(ReplicaMessage::read(written), Some(message));
             assert_eq!(ReplicaMessage::read(&written[..written.len() - 1]), None);
             let padded = [written, &[0; 16]].concat();

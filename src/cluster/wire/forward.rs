@@ -3,9 +3,11 @@
 // This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use postcard::{DeserializerError, UnexpectedEnd};
 use rumormq_gossip::Stamp;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -54,7 +56,7 @@ pub struct ForwardTargetGroups {
     /// Whether the publish is only for these shared subscriptions, and not for ordinary subscribers.
     pub only: bool,
     /// The shared subscriptions.
-    pub list: SmallVec<[OwnedGroupDelivery; 1]>,
+    pub list: SmallVec<OwnedGroupDelivery, 1>,
 }
 
 /// An owned [`ForwardedGroupDelivery`].
@@ -103,7 +105,7 @@ impl ForwardAck {
     }
 
     /// Reads the frame's body.
-    pub fn read(body: &[u8]) -> postcard::Result<ForwardAck> {
+    pub fn read(body: &[u8]) -> Result<ForwardAck, DeserializerError<UnexpectedEnd, Infallible>> {
         let (sequence, rest) = postcard::take_from_bytes(body)?;
         let (released, rest) =
             if rest.is_empty() { (sequence, rest) } else { postcard::take_from_bytes(rest)? };
@@ -336,16 +338,7 @@ pub fn append_skippable(out: &mut Vec<u8>, kind: u8, body: &impl Serialize) {
 
 fn append_postcard(out: &mut Vec<u8>, value: &impl Serialize) {
     // Writing to memory what serde can express does not fail.
-    let _ = postcard::to_extend(value, AppendToVec(out));
-}
-
-/// Appends to a buffer.
-struct AppendToVec<'a>(&'a mut Vec<u8>);
-
-impl Extend<u8> for AppendToVec<'_> {
-    fn extend<T: IntoIterator<Item = u8>>(&mut self, bytes: T) {
-        self.0.extend(bytes);
-    }
+    let _ = postcard::to_extend(value, out);
 }
 
 /// Reads the forward in `body`, and calls `deliver` with it.

@@ -179,7 +179,7 @@ mod tests {
             ),
             (HandoverMessage::NotNeeded { pins: vec![] }, "0e00"),
         ] {
-            let bytes = postcard::to_stdvec(&message).unwrap();
+            let bytes = postcard::to_vec(&message).unwrap();
             let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
             assert!(hex.starts_with(written), "{message:?} is written as {hex}");
             assert_eq!(postcard::from_bytes(&bytes[..written.len() / 2]), Ok(message));

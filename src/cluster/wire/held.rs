@@ -158,9 +158,6 @@ mod tests {
             reaches: 2,
             ..RecoveryAnswer::default()
         };
-        assert_eq!(
-            postcard::to_stdvec(&answer.write()).unwrap(),
-            b"\x01\x01\x07\0\x01\x01\x03k@h\x01\x02\0\0"
-        );
+        assert_eq!(postcard::to_vec(&answer.write()).unwrap(), b"\x01\x01\x07\0\x01\x01\x03k@h\x01\x02\0\0");
     }
 }

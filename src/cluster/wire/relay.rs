@@ -33,7 +33,7 @@ pub fn append_wrapping_frame(
 ) -> Result<(), FrameError> {
     frame::append(out, kind, true, |out| {
         // Writing to memory does not fail.
-        let bytes = postcard::to_stdvec(head).unwrap_or_default();
+        let bytes = postcard::to_vec(head).unwrap_or_default();
         out.reserve(bytes.len() + frames.len());
         out.extend_from_slice(&bytes);
         out.extend_from_slice(frames);

@@ -11,13 +11,13 @@ const WEBSOCKET_HEADER_BYTES_MAX: usize = 14;
 /// Longest payload of a control frame.
 const WEBSOCKET_CONTROL_PAYLOAD_MAX: u64 = 125;
 
-type ControlPayload = SmallVec<[u8; 16]>;
+type ControlPayload = SmallVec<u8, 16>;
 
 /// The state between two reads.
 #[derive(Debug, Default)]
 pub(super) struct WebSocketDeframer {
     /// The beginning of an incomplete header.
-    head: SmallVec<[u8; WEBSOCKET_HEADER_BYTES_MAX]>,
+    head: SmallVec<u8, WEBSOCKET_HEADER_BYTES_MAX>,
     frame: Option<WebSocketFrame>,
     /// Whether a message has begun whose last frame has not.
     in_message: bool,
@@ -56,7 +56,7 @@ impl WebSocketDeframer {
             frame.mask.rotate_left(taken % 4);
             frame.left -= taken as u64;
             match &mut frame.control {
-                Some((_, payload)) => payload.extend_from_slice(part),
+                Some((_, payload)) => payload.extend(part.iter()),
                 None => {
                     bytes.copy_within(at..at + taken, payload_len);
                     payload_len += taken;
@@ -92,7 +92,7 @@ impl WebSocketDeframer {
     fn handle_head(&mut self, bytes: &[u8]) -> Result<usize, CloseCode> {
         let begun = self.head.len();
         let fresh = bytes.len().min(WEBSOCKET_HEADER_BYTES_MAX - begun);
-        self.head.extend_from_slice(bytes.get(..fresh).unwrap_or_default());
+        self.head.extend(bytes.get(..fresh).unwrap_or_default());
         let mut cursor = Cursor::new(&self.head[..]);
         let Some((head, length)) = FrameHeader::parse(&mut cursor).map_err(|_| CloseCode::Protocol)? else {
             return Ok(fresh);

@@ -39,7 +39,7 @@ pub struct WebSocket<S> {
     stream: S,
     deframer: WebSocketDeframer,
     /// Headers of frames, and whole control frames, that are written before the next byte of payload.
-    own: SmallVec<[u8; 16]>,
+    own: SmallVec<u8, 16>,
     control_written: usize,
     /// The bytes of payload that are left of the current frame.
     frame_left: usize,
@@ -70,7 +70,7 @@ impl<S: ClientTransport> WebSocket<S> {
 
     fn queue(&mut self, opcode: OpCode, payload: &[u8]) {
         self.queue_head(opcode, payload.len());
-        self.own.extend_from_slice(payload);
+        self.own.extend(payload);
     }
 
     fn queue_head(&mut self, opcode: OpCode, payload_len: usize) {
@@ -193,7 +193,7 @@ impl<S: ClientTransport> AsyncWrite for WebSocket<S> {
             this.frame_left = length;
         }
         loop {
-            let mut all: SmallVec<[IoSlice<'_>; VECTORED_WRITE_SLICES_MAX + 1]> = SmallVec::new();
+            let mut all: SmallVec<IoSlice<'_>, { VECTORED_WRITE_SLICES_MAX + 1 }> = SmallVec::new();
             let own = this.own.get(this.control_written..).unwrap_or_default();
             if !own.is_empty() {
                 all.push(IoSlice::new(own));

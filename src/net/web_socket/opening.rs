@@ -15,13 +15,11 @@ use crate::net::transport::ClientTransport;
 pub(super) async fn accept<S: ClientTransport>(stream: S, origins: &AllowedWebOrigins) -> Result<S, Error> {
     // The library's reader and writer are not used, so they need no buffers.
     let config = WebSocketConfig::default().read_buffer_size(0).write_buffer_size(0);
-    #[expect(clippy::result_large_err, reason = "the library's type")]
     let answer = |request: &Request, response| answer(request, response, origins);
     let socket = accept_hdr_async_with_config(stream, answer, Some(config)).await?;
     Ok(socket.into_inner())
 }
 
-#[expect(clippy::result_large_err, reason = "the library's type")]
 fn answer(
     request: &Request,
     mut response: Response,

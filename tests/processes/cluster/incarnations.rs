@@ -33,7 +33,7 @@ fn greet(
         protocol: SUPPORTED_PROTOCOLS,
         incarnation_id: incarnation_id("peer@127.0.0.1", 1),
         addresses: AdvertisedAddresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
-        gossip: postcard::to_stdvec(&gossip).expect("it can be written"),
+        gossip: postcard::to_vec(&gossip).expect("it can be written"),
         forwards_received: BTreeMap::new(),
         time_ms: 0,
         clock: Default::default(),

@@ -266,7 +266,7 @@ fn greet(node: &Process, protocol: ProtocolRange, delay: Duration) -> TcpStream 
             incarnation: Incarnation(1),
         },
         addresses: AdvertisedAddresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
-        gossip: postcard::to_stdvec(&rumormq_gossip::Digest::default()).expect("it can be written"),
+        gossip: postcard::to_vec(&rumormq_gossip::Digest::default()).expect("it can be written"),
         forwards_received: BTreeMap::new(),
         time_ms: 0,
         clock: Default::default(),

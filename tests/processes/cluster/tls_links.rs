@@ -52,7 +52,7 @@ fn hello(node: &str) -> LinkHello {
         protocol: SUPPORTED_PROTOCOLS,
         incarnation_id: IncarnationId { name: name(node), incarnation: Incarnation(1) },
         addresses: AdvertisedAddresses { cluster: "127.0.0.1:9".to_owned(), mqtt: None, http: None },
-        gossip: postcard::to_stdvec(&rumormq_gossip::Digest::default()).expect("it can be written"),
+        gossip: postcard::to_vec(&rumormq_gossip::Digest::default()).expect("it can be written"),
         forwards_received: BTreeMap::new(),
         time_ms: 0,
         clock: Default::default(),

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
 
 use rumormq::codec::packet::{Connect, Packet};
+use rumormq::pki::tls_cryptography;
 use support::client::{Client, Q1, connect, publish};
 use support::directory::Directory;
 use support::processes::{Launch, PATIENCE};
@@ -27,8 +28,11 @@ fn redirect(status: u16, to: &str) -> String {
 fn secure_service(answer: String) -> (String, String, Receiver<String>) {
     let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
     let key = PrivateKeyDer::Pkcs8(made.signing_key.serialize_der().into());
-    let config =
-        ServerConfig::builder().with_no_client_auth().with_single_cert(vec![made.cert.der().clone()], key);
+    let config = ServerConfig::builder_with_provider(tls_cryptography())
+        .with_safe_default_protocol_versions()
+        .expect("versions that there are")
+        .with_no_client_auth()
+        .with_single_cert(vec![made.cert.der().clone()], key);
     let config = Arc::new(config.expect("a key"));
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("https://{}/keys", listener.local_addr().expect("bound"));

@@ -12,8 +12,8 @@ pub fn temporary_directory() -> PathBuf {
     profile_directory().with_file_name("tmp")
 }
 
-/// Returns `target/debug` in the test program `target/debug/deps/quick-1f2e`.
+/// Returns `target/debug` in the test program `target/debug/build/rumormq/1f2e/out/quick-1f2e`.
 fn profile_directory() -> PathBuf {
     let program = std::env::current_exe().expect("the test program");
-    program.ancestors().nth(2).expect("a target directory").to_owned()
+    program.ancestors().find(|it| it.join(".cargo-lock").exists()).expect("a target directory").to_owned()
 }

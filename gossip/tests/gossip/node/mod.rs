@@ -820,7 +820,7 @@ proptest! {
             }
             let (a, b) = (script.me("a"), script.me("b"));
             while let Some((_, message)) = script.node("a").poll_transmit() {
-                sent.push(postcard::to_stdvec(&message).expect("can be written"));
+                sent.push(postcard::to_vec(&message).expect("can be written"));
                 if round % 3 != 0 {
                     script.node("b").handle_message(&a, message, now).expect("is well formed");
                 }

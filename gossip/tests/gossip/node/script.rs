@@ -111,7 +111,7 @@ impl Script {
                 while let Some((to, message)) = self.node(name).poll_transmit() {
                     quiet = false;
                     let from = self.me(name);
-                    let bytes = postcard::to_stdvec(&message).expect("can be written");
+                    let bytes = postcard::to_vec(&message).expect("can be written");
                     self.sent.push((name, bytes.len()));
                     let linked = |peer: &str| {
                         self.links.iter().any(|link| *link == (name, peer) || *link == (peer, name))

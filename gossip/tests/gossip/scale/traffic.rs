@@ -71,20 +71,5 @@ impl Traffic {
 }
 
 pub fn size(what: &impl serde::Serialize) -> usize {
-    struct Count(usize);
-    impl postcard::ser_flavors::Flavor for Count {
-        type Output = usize;
-        fn try_push(&mut self, _: u8) -> postcard::Result<()> {
-            self.0 += 1;
-            Ok(())
-        }
-        fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-            self.0 += bytes.len();
-            Ok(())
-        }
-        fn finalize(self) -> postcard::Result<usize> {
-            Ok(self.0)
-        }
-    }
-    postcard::serialize_with_flavor(what, Count(0)).expect("every message can be written")
+    postcard::serialized_size(what).expect("every message can be written")
 }

@@ -202,8 +202,8 @@ impl World {
     /// Splits the cluster into halves.
     pub fn split(&mut self) {
         let hosts = self.hosts.len();
-        for host in 0..hosts {
-            self.side[host] = (host % 2) as u8;
+        for (host, side) in self.side.iter_mut().enumerate() {
+            *side = (host % 2) as u8;
         }
         for host in 0..hosts {
             for about in (0..hosts).filter(|about| about % 2 != host % 2) {

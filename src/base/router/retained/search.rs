@@ -41,8 +41,8 @@ enum DescendantList {
 /// A search while it runs and the store does not change.
 struct RetainedTrieWalk<'a, M> {
     store: &'a RetainedTrie<M>,
-    levels: SmallVec<[Level<'a>; 16]>,
-    lists: SmallVec<[(DescendantSearchCursor, DescendantRange<'a>); 4]>,
+    levels: SmallVec<Level<'a>, 16>,
+    lists: SmallVec<(DescendantSearchCursor, DescendantRange<'a>), 4>,
     unhidden: bool,
 }
 

@@ -33,7 +33,7 @@ pub fn moved(
     reached: &[(u64, u64)],
     now: Instant,
 ) -> Session {
-    let bytes = postcard::to_stdvec(&session.export(own, reached).into_portable(now)).expect("bytes");
+    let bytes = postcard::to_vec(&session.export(own, reached).into_portable(now)).expect("bytes");
     let image: SessionProtocolSnapshot<PortableQueuedMessage> =
         postcard::from_bytes(&bytes).expect("an image");
     Session::from_image(image.accept(&LocalMessageAcceptor, now), session.limits.clone(), now)

@@ -134,7 +134,7 @@ pub(super) fn translate_dynamic_security(text: &str) -> Result<DynSecTranslation
             .flat_map(|it| &it.acls)
             .take(DYNSEC_RULES_MAX)
             .collect();
-        to.add_rules(&rules, &file.defaults, Some(&*client.name).filter(|_| has_patterns && index > 0))?;
+        to.add_rules(&rules, &file.defaults, (has_patterns && index > 0).then_some(&*client.name))?;
     }
     Ok(to)
 }

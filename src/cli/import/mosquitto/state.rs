@@ -283,7 +283,7 @@ impl<'a> MosquittoStateConverter<'a> {
 fn with_publish_of_properties<R>(properties: &[u8], read: impl FnOnce(&Publish<'_>) -> R) -> Option<R> {
     let body = [&b"\0\x01t"[..], if properties.is_empty() { b"\0" } else { properties }].concat();
     // A length in MQTT has the encoding of a number in postcard.
-    let frame = [&[0x30][..], &postcard::to_stdvec(&body.len()).ok()?, &body].concat();
+    let frame = [&[0x30][..], &postcard::to_vec(&body.len()).ok()?, &body].concat();
     match codec::decode(&frame, ProtocolVersion::V500) {
         Ok(Packet::Publish(publish)) => Some(read(&publish)),
         _ => None,

@@ -189,8 +189,8 @@ fn read_users(path: &Path, given: &UserChange) -> Result<Vec<UserChange>, Comman
         let verifiers = file.user(name)?.1.verifiers();
         Some(given.clone().with(|it| (it.name, it.verifiers) = (name.to_string(), verifiers)))
     });
-    Some(users.collect())
-        .filter(|_| !file.is_empty())
+    (!file.is_empty())
+        .then(|| users.collect())
         .ok_or_else(|| CommandFailure::Usage(format!("{} has no user", path.display())))
 }
 

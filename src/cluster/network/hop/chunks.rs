@@ -59,7 +59,7 @@ impl LinkStreamMultiplexer {
         for (stream, bytes) in streams.into_iter().enumerate() {
             for chunk in bytes.chunks(MUX_CHUNK_BYTES_MAX) {
                 let head = (chunk.len() + stream / 4 * FIFTH_STREAM_LENGTH_MARK) << 2 | (stream % 4);
-                plain = postcard::to_extend(&head, plain).map_err(io::Error::other)?;
+                postcard::to_extend(&head, &mut plain).map_err(io::Error::other)?;
                 plain.extend_from_slice(chunk);
             }
         }
@@ -111,7 +111,7 @@ impl LinkStreamDemultiplexer {
         loop {
             let (head, after) = match postcard::take_from_bytes::<usize>(rest) {
                 Ok(parsed) => parsed,
-                Err(postcard::Error::DeserializeUnexpectedEnd) => break,
+                Err(postcard::DeserializerError::Decode(postcard::DecodeError::Pop(_))) => break,
                 Err(_) => return Err(MalformedWanFrame),
             };
             let (length, marks) =

@@ -139,7 +139,7 @@ fn delta_decode(last: &mut u64, step: i64) -> u64 {
 
 /// Encodes a value with postcard. That cannot fail for the types used here.
 fn encoded(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(value).unwrap_or_default()
+    postcard::to_vec(value).unwrap_or_default()
 }
 
 impl HopRecordEncoder {
@@ -256,7 +256,7 @@ impl HopRecordDecoder {
     ) -> Result<Option<(HopRecordOutcome, usize)>, MalformedWanFrame> {
         let (length, rest) = match postcard::take_from_bytes::<usize>(input) {
             Ok((length, rest)) if length <= HOP_RECORD_BYTES_MAX => (length, rest),
-            Err(postcard::Error::DeserializeUnexpectedEnd) => return Ok(None),
+            Err(postcard::DeserializerError::Decode(postcard::DecodeError::Pop(_))) => return Ok(None),
             _ => return Err(MalformedWanFrame),
         };
         let Some(record) = rest.get(..length) else { return Ok(None) };

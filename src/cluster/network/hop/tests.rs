@@ -33,7 +33,7 @@ fn way(from: u8, to: u8) -> Arc<RoutedHead> {
 }
 
 fn frame_of(kind: u8, position: u64, publish: u64, rest: &[u8]) -> Vec<u8> {
-    let (mut out, body) = (Vec::new(), [&postcard::to_stdvec(&(position, publish)).unwrap(), rest].concat());
+    let (mut out, body) = (Vec::new(), [&postcard::to_vec(&(position, publish)).unwrap(), rest].concat());
     frame::append(&mut out, kind, false, |out| out.extend(body)).unwrap();
     out
 }

@@ -253,8 +253,7 @@ fn decode_optional_entry<'a, T: Deserialize<'a> + Default>(
 
 #[allow(clippy::expect_used, reason = "the value is this node's own")]
 fn entry(out: &mut Vec<u8>, tag: u16, value: &impl Serialize) {
-    let value =
-        postcard::to_stdvec(value).expect("the fields of a hello are all of kinds that postcard writes");
+    let value = postcard::to_vec(value).expect("the fields of a hello are all of kinds that postcard writes");
     append_tagged_entry(out, tag, &value);
 }
 
@@ -309,7 +308,7 @@ mod tests {
         assert_eq!(LinkHello::decode(&body), Ok(hello()));
 
         let mut longer = Vec::new();
-        let addresses = postcard::to_stdvec(&(hello().addresses, "more")).unwrap();
+        let addresses = postcard::to_vec(&(hello().addresses, "more")).unwrap();
         entry(&mut longer, HELLO_TAG_CLUSTER, &"blue");
         entry(&mut longer, HELLO_TAG_PROTOCOL, &hello().protocol);
         entry(&mut longer, HELLO_TAG_INCARNATION, &hello().incarnation_id);

@@ -37,7 +37,7 @@ impl LossProbeBudget {
     pub fn take(&self, has_loss: bool) -> bool {
         let most = if has_loss { NODE_LOSS_PROBES_MAX } else { CLEAN_LINK_LOSS_PROBES_MAX };
         let next = |sent| (sent < most).then(|| sent + 1);
-        self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next).is_ok()
+        self.0.try_update(Ordering::Relaxed, Ordering::Relaxed, next).is_ok()
     }
 
     /// Handles the answer to any ping.

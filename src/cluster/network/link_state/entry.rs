@@ -75,7 +75,7 @@ impl PublishedLinkQuality {
 
     /// Encodes this entry as a value for the replicated set of links. Encoding cannot fail.
     pub fn value(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     /// Returns whether pings on the link are answered.

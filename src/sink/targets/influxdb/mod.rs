@@ -112,7 +112,7 @@ impl SinkTarget for InfluxDb {
 /// Returns the lines that an answer calls bad, by their numbers from 1 on, with the reasons. Version 3 has a list of them.
 /// Version 2 and the cloud have a text with one on each line, which no row can forge, because rows have no line ends.
 fn rejected_lines_with_reasons(declined: &HttpErrorResponse) -> BTreeMap<usize, String> {
-    let answer = Some(&declined.text).filter(|_| matches!(declined.status, 400 | 422));
+    let answer = matches!(declined.status, 400 | 422).then_some(&declined.text);
     let answer: serde_json::Value =
         answer.and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();
     let of_entry = |entry: &serde_json::Value| {

@@ -215,7 +215,7 @@ impl World {
             delta.interval.removed.remove(0);
             self.sabotaged = true;
         }
-        let bytes = postcard::to_stdvec(&message).expect("every message can be written");
+        let bytes = postcard::to_vec(&message).expect("every message can be written");
         if let Message::Delta(delta) = &message {
             let limit = self.profile.config.max_delta_bytes + 150;
             if bytes.len() > limit && delta.interval.added.len() > 1 {
