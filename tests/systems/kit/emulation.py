@@ -26,7 +26,7 @@ class Layout:
     has_sites: bool = False
 
     @staticmethod
-    def parse(text: str) -> "Layout":
+    def parse(text: str) -> Layout:
         """Reads a name with any variations: `radio`, `radio:chain`, `lan:16` for 16 nodes, or `lan:8:30%` with 30 % loss.
 
         `80ms`, `20jitter`, `1000kbit` and `1400mtu` replace those properties. With `sites`, each node is a site.

@@ -20,7 +20,7 @@ class Client:
         self.socket = socket.create_connection((host, port), timeout)
         self.stream = self.socket.makefile("rb")
 
-    def connect(self, name: str = "") -> "Client":
+    def connect(self, name: str = "") -> Client:
         """Starts a clean session without Keep Alive."""
         self.exchange(connect_packet(name), CONNACK)
         return self

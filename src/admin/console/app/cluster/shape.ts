@@ -16,7 +16,7 @@ export function shapeOf(neighbours: number[][]): Shape {
   if (neighbours.every((own) => own.length <= 2) && hops[0]?.every(Number.isFinite)) {
     const end = neighbours.findIndex((own) => own.length === 1);
     const order: number[] = [];
-    for (let at: number | undefined = Math.max(end, 0); at !== undefined; ) {
+    for (let at: number | undefined = Math.max(end, 0); at !== undefined;) {
       order.push(at);
       at = neighbours[at]?.find((next) => !order.includes(next));
     }
