@@ -20,7 +20,8 @@ use crate::abuse::stand::{endures, launch};
 #[ignore = "slow"]
 fn tokens_that_are_wrong_expired_unsigned_or_signed_with_the_public_key() {
     let files = Directory::new("abuse-tokens");
-    let (key, random) = (KeyPair::generate().expect("a key"), SystemRandom::new());
+    let (key, random) =
+        (KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key"), SystemRandom::new());
     let public = key.public_key_pem();
     let key = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &key.serialize_der(), &random);
     let key = key.expect("a key of this kind");

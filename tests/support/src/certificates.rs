@@ -37,7 +37,7 @@ impl Authority {
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         params.distinguished_name.push(DnType::CommonName, name);
-        let key = KeyPair::generate().expect("randomness");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("randomness");
         let issuer = CertifiedIssuer::self_signed(params, key).expect("an authority's certificate");
         let authority = Authority { issuer, directory };
         std::fs::write(authority.certificate(), authority.issuer.pem()).expect("a writable target directory");
@@ -113,7 +113,7 @@ impl Authority {
         params.distinguished_name.push(DnType::CommonName, common_name);
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = purposes;
-        let key = KeyPair::generate().expect("randomness");
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("randomness");
         let certificate = params.signed_by(&key, &self.issuer).expect("a certificate");
         let files = Identity {
             certificate: self.directory.join(format!("{common_name}.pem")),
