@@ -188,3 +188,31 @@ fn a_session_finds_its_client_after_an_abandoned_connect_on_another_node() {
         }
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_session_that_a_forgotten_node_has_claimed_but_not_received_is_no_loss() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, |_| {});
+        let keeper = script.keeper_of(4);
+        let holders = Vec::from_iter((1..=3).filter(|it| *it != keeper));
+        let sessions = Vec::from_iter(holders.iter().copied().zip(["c", "d"]));
+        sessions.iter().for_each(|(holder, id)| leave_session(script, *holder, id, "a"));
+        publish(script, 1, "a", 0..5);
+        script.separate(&holders, &[4], true);
+        let clients =
+            Vec::from_iter(sessions.iter().map(|(_, id)| script.begin_connect(4, lasting(id), EXPIRY_SECS)));
+        script.nodes.world.run(300);
+        clients.iter().for_each(|client| script.nodes.world.kill(client.host));
+        script.nodes.world.power_off(4);
+        script.nodes.world.run(SOON);
+        assert!(script.nodes.forget(4));
+        script.nodes.world.run(4 * SOON);
+        let notices = notices(script);
+        assert!(notices.iter().all(|it| !it.starts_with("n4 session")), "{notices:?}");
+        for (_, id) in sessions {
+            let client = script.connect(1, lasting(id));
+            gets(script, &client, 0..5, SOON);
+        }
+    });
+}

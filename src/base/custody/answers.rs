@@ -75,6 +75,10 @@ pub struct HeirSearchAnswer {
 #[derive(Clone, Debug)]
 pub struct NeededBlocks(pub BTreeSet<u64>);
 
+/// The answer to a node that forgets a member: digests of that member's claims whose sessions the answering node has.
+#[derive(Clone, Debug, Default)]
+pub struct UnmovedSessions(pub BTreeSet<u64>);
+
 /// A peer's answer to a node whose process was suspended, and which has to catch up on session claims.
 #[derive(Clone, Copy, Debug)]
 pub struct ClaimsAnswer {

@@ -61,7 +61,7 @@ mod wills;
 
 pub use answers::{
     ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, KeeperNames, MessagesNeededAnswer, NeededBlocks,
-    RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer,
+    RecoveryAnswer, SafeToStopAnswer, TakeoverAnswer, UnmovedSessions,
 };
 pub use floors::{StreamRetentionPin, StreamRetentionPinId, StreamRetentionPins};
 pub use founding::{ClusterFoundingTime, LateClusterJoinStage, MemberClusterAge, UnjoinedPublishes};

@@ -66,6 +66,9 @@ impl Replicas {
             CustodyQuestion::Heirs => self.answer_heirs().write(),
             CustodyQuestion::Reserved => WireCustodyAnswer::default(),
             CustodyQuestion::Claims => self.answer_claims(asker).write(),
+            CustodyQuestion::Unmoved(name) => {
+                super::lost_sessions::unmoved_sessions(&self.context, &self.sets, name).write()
+            }
         }
     }
 

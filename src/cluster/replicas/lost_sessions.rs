@@ -10,7 +10,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::ForwardStreams;
 use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{RecoveredIncarnations, StateOnDisk};
+use crate::custody::{RecoveredIncarnations, StateOnDisk, UnmovedSessions};
 use crate::thin::CollectBTree;
 
 /// The most claims in one message.
@@ -26,7 +26,7 @@ pub(super) fn report_sessions_lost_before(
     let mut lost = context.roster().starts_of(&start.name);
     lost.retain(|it| it < start && found.lacks(it));
     tracing::debug!(%start, ?found, ?lost, "the earlier starts of a node are accounted for");
-    report_incarnation_sessions_lost(context, sets, &lost);
+    report_incarnation_sessions_lost(context, sets, &lost, &UnmovedSessions::default());
     notify_owners_of_lost_sessions(context, sets, &lost);
 }
 
@@ -55,20 +55,54 @@ pub(super) fn report_skipped_sessions_lost(
     }
 }
 
-/// Reports as lost the persistent sessions of `starts`, incarnations of one node that no disk or replica covers.
-/// Sessions that another node or a running incarnation has claimed since are skipped. Returns whether any was reported.
+/// Reports as lost the [orphaned](orphaned_claims) sessions of `starts`, incarnations of one node that no disk or replica
+/// covers, except those that have never moved there. Returns whether any was reported.
 pub(super) fn report_incarnation_sessions_lost(
     context: &ClusterContext,
     sets: &ReplicatedSets,
     starts: &[IncarnationId],
+    unmoved: &UnmovedSessions,
 ) -> bool {
-    let mut lost = claims_of(sets, starts);
-    lost.retain(|client, _| {
+    let mut lost = orphaned_claims(context, sets, starts);
+    lost.retain(|client, claim| !unmoved.0.contains(&claim_digest(client, *claim)));
+    lost.keys().for_each(|client| report_lost_session(context, &starts[0], client));
+    !lost.is_empty()
+}
+
+/// Returns the claims of `starts` on persistent sessions that no other node or running incarnation has claimed since.
+pub(super) fn orphaned_claims(
+    context: &ClusterContext,
+    sets: &ReplicatedSets,
+    starts: &[IncarnationId],
+) -> BTreeMap<String, Stamp> {
+    let mut claims = claims_of(sets, starts);
+    claims.retain(|client, _| {
         sets.session_owner(client)
             .is_some_and(|claim| is_ended_start_of(context, &claim.owner, &starts[0].name))
     });
-    lost.keys().for_each(|client| report_lost_session(context, &starts[0], client));
-    !lost.is_empty()
+    claims
+}
+
+/// Returns the sessions that the node `of` has claimed, but that are still here and go on when that node is forgotten.
+pub(super) fn unmoved_sessions(
+    context: &ClusterContext,
+    sets: &ReplicatedSets,
+    of: &NodeName,
+) -> UnmovedSessions {
+    let mut claims = claims_of(sets, &context.roster().starts_of(of));
+    claims.retain(|client, _| {
+        context.host.is_persistent(client)
+            && context
+                .host
+                .session_claim(client)
+                .is_some_and(|own| own >= sets.sessions_discarded_below(client))
+    });
+    UnmovedSessions(claims.iter().map(|(client, claim)| claim_digest(client, *claim)).collect_set())
+}
+
+/// Names a claim in a few bytes. Its stamp alone would not do, because claims on different sessions can have the same one.
+fn claim_digest(client: &str, claim: Stamp) -> u64 {
+    claim.0 ^ u64::from(crc32fast::hash(client.as_bytes())) << 32
 }
 
 /// Tells all reachable nodes, and this one, to report as lost the messages that they keep for `of`, whose sessions are

@@ -10,8 +10,10 @@ use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::CustodyQuestion;
 use crate::custody::{
     DepartedNodeTakeover, ForgetMemberAnswer, NeededBlocks, QuestionRoundPauseRange, ReplicationWaitOnStop,
+    UnmovedSessions,
 };
 use crate::machine::clock;
+use crate::thin::CollectBTree;
 
 impl Replicas {
     /// Checks, while this keeper stops, whether the nodes whose replicas it holds still answer. A node that answers
@@ -87,21 +89,46 @@ impl Replicas {
             let answers = asker.ask_all(&CustodyQuestion::TakeOver(name.clone())).await;
             takeover.handle_round(&answers, &self.origins_in(&answers), &self.possible_keepers(name));
         }
-        self.report_forgotten_member_losses(name, takeover.had_replica() && self.are_sessions_replicated());
+        let had_replica = takeover.had_replica() && self.are_sessions_replicated();
+        // Without a replica, a session that another node still has may be an older one than the lost node had.
+        let unmoved = match had_replica {
+            true => self.ask_for_unmoved_sessions(&mut asker, name).await,
+            false => UnmovedSessions::default(),
+        };
+        self.report_forgotten_member_losses(name, had_replica, &unmoved);
         asker.ask_all::<ForgetMemberAnswer>(&CustodyQuestion::Forget(name.clone())).await;
         while self.sets.node().withdraws(name) {
             asker.next_round().await;
         }
     }
 
+    /// Returns the sessions that a member to be forgotten has claimed, but that other nodes still have.
+    async fn ask_for_unmoved_sessions(
+        &self,
+        asker: &mut PeerQuestionRounds<'_>,
+        name: &NodeName,
+    ) -> UnmovedSessions {
+        let (context, starts) = (&self.context, self.context.roster().starts_of(name));
+        if lost_sessions::orphaned_claims(context, &self.sets, &starts).is_empty() {
+            return UnmovedSessions::default();
+        }
+        let (mut nodes, old) = (context.reachable(), context.members_on_previous_release());
+        nodes.retain(|it| !old.contains(&it.name));
+        let answers = asker
+            .ask_nodes_and_self::<UnmovedSessions>(&nodes, &CustodyQuestion::Unmoved(name.clone()))
+            .await;
+        UnmovedSessions(answers.all().flat_map(|it| it.0.iter().copied()).collect_set())
+    }
+
     /// Reports what is lost with a forgotten member. `had_replica` says whether a keeper has just taken over its sessions.
-    fn report_forgotten_member_losses(&self, name: &NodeName, had_replica: bool) {
+    fn report_forgotten_member_losses(&self, name: &NodeName, had_replica: bool, unmoved: &UnmovedSessions) {
         let Replicas { context, sets, .. } = self;
         let starts = context.roster().starts_of(name);
         // A keeper that was unreachable for a time lacks the newest sessions. It has claimed all others by now, so the
         // lost ones are known once this node has converged.
         let is_known = !had_replica || sets.node().converged();
-        let is_any_lost = is_known && lost_sessions::report_incarnation_sessions_lost(context, sets, &starts);
+        let is_any_lost =
+            is_known && lost_sessions::report_incarnation_sessions_lost(context, sets, &starts, unmoved);
         // With a replica, its sessions may still reach their new owners and read the messages kept for them, so these
         // are not lost.
         if !had_replica {

@@ -130,6 +130,9 @@ pub enum CustodyQuestion {
     Reserved,
     /// The sender's process was suspended, and has to catch up on all claims on sessions.
     Claims,
+    /// The named node will not come back. The sender asks which sessions that node has claimed but not received. Nodes
+    /// answer this from protocol 9 on.
+    Unmoved(NodeName),
 }
 
 /// A keeper's notice of what it has taken over from a node's replica; the body of [`CustodyMessage::Taken`].

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::custody::{
     ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, MessagesNeededAnswer, NeededBlocks, RecoveryAnswer,
-    SafeToStopAnswer, TakeoverAnswer,
+    SafeToStopAnswer, TakeoverAnswer, UnmovedSessions,
 };
 use crate::store::KnownPeer;
 use crate::topic::SubscriptionFilter;
@@ -118,6 +118,16 @@ impl CustodyAnswer for NeededBlocks {
 
     fn read(held: WireCustodyAnswer) -> NeededBlocks {
         NeededBlocks(held.numbers)
+    }
+}
+
+impl CustodyAnswer for UnmovedSessions {
+    fn write(self) -> WireCustodyAnswer {
+        WireCustodyAnswer { numbers: self.0, ..WireCustodyAnswer::default() }
+    }
+
+    fn read(held: WireCustodyAnswer) -> UnmovedSessions {
+        UnmovedSessions(held.numbers)
     }
 }
 
