@@ -62,7 +62,7 @@ impl ForwardStreams {
     /// Moves all buffered forwards into inherited streams of `former`, this node's previous incarnation. They keep
     /// their origin and numbers, so that destinations recognise duplicates.
     pub(crate) fn inherit_own(&self, former: &IncarnationId, now: Instant) {
-        let mut done = Vec::new();
+        let (mut done, mut paused) = (Vec::new(), self.paused.lock());
         for peer in self.context.peers.all().iter().filter(|peer| *peer.name() != former.name) {
             let mut stream = peer.stream();
             if stream.kept_bytes() > 0 {
@@ -70,11 +70,12 @@ impl ForwardStreams {
                     &ForwardStreamId { origin: former.clone(), to: peer.name().clone() },
                     stream.forwards_after(0),
                 );
-                self.inherited.lock().paused.insert(peer.name().clone());
+                paused.insert(peer.name().clone());
                 stream.pause = Some(StreamPause::All);
                 stream.clear(now, &mut done);
             }
         }
+        drop(paused);
         confirm_all(done, now);
     }
 
@@ -206,13 +207,14 @@ impl ForwardStreams {
     /// Returns whether the stream to `to` is paused, because `to` must first get the forwards of this node's earlier
     /// incarnations.
     pub(crate) fn is_paused(&self, to: &NodeName) -> bool {
-        self.inherited.lock().paused.contains(to)
+        self.paused.lock().contains(to)
     }
 
     /// Lets this node's streams wait while their destinations lack forwards of its earlier incarnations, which come
     /// first.
     pub(crate) fn pause_behind_inherited_streams(&self, me: &IncarnationId, now: Instant) {
-        let mut inherited = self.inherited.lock();
+        let mut names = self.paused.lock();
+        let inherited = self.inherited.lock();
         let earlier =
             inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
         let waiting = earlier.filter(|(name, stream)| {
@@ -223,7 +225,7 @@ impl ForwardStreams {
             let pause = if stream.log.may_have_urgent(0) { StreamPause::All } else { StreamPause::Ordinary };
             paused.entry(name.to.clone()).and_modify(|it| *it = pause.max(*it)).or_insert(pause);
         }
-        let former = std::mem::replace(&mut inherited.paused, paused.keys().cloned().collect_set());
+        let former = std::mem::replace(&mut *names, paused.keys().cloned().collect_set());
         drop(inherited);
         paused
             .iter()

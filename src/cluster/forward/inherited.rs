@@ -1,7 +1,7 @@
 //! Inherited streams: the stored forwards of origins that have ended or are unreachable. They keep their origin and
 //! their numbers, so that a destination takes each forward once, whichever node delivers it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -36,8 +36,6 @@ pub struct ForwardStreamId {
 #[derive(Debug, Default)]
 pub struct InheritedForwardStreams {
     pub streams: BTreeMap<ForwardStreamId, InheritedForwardStream>,
-    /// The destinations that get no new forwards until they have those of this node's earlier incarnations.
-    pub paused: BTreeSet<NodeName>,
 }
 
 /// The forwards from one ended or unreachable origin to one destination, kept until the destination allows their

@@ -1,9 +1,11 @@
 //! Publishes on their way from and to other nodes.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
+use rumormq_gossip::NodeName;
 
 use super::inherited::InheritedForwardStreams;
 use super::loss_alarms::LossWarningLimiter;
@@ -27,6 +29,9 @@ pub struct ForwardStreams {
     pub(super) saved_forwards: ForwardPersistenceState,
     /// The streams that this node delivers in place of other origins. No other lock is taken while this one is held.
     pub(super) inherited: Mutex<InheritedForwardStreams>,
+    /// The destinations that get no new forwards until they have those of this node's earlier incarnations. It stays locked
+    /// while their streams are paused or resumed, so that no outdated decision comes last. Lock it before the streams.
+    pub(super) paused: Mutex<BTreeSet<NodeName>>,
     floors: Arc<Mutex<StreamRetentionPins>>,
     pub(super) sieves: ForwardRouteFilters,
     /// The content of the last warnings about lost messages.
@@ -41,6 +46,7 @@ impl ForwardStreams {
             publications: PublishNumbering::new(&context.config.incarnation_id),
             inbound,
             inherited: Mutex::default(),
+            paused: Mutex::default(),
             saved_forwards: ForwardPersistenceState::default(),
             floors: Arc::default(),
             sieves: ForwardRouteFilters::default(),
