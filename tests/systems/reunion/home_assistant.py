@@ -23,7 +23,9 @@ async def start(folder: str, answers: dict[str, str | int]) -> tuple[core.HomeAs
     assert await setup.async_setup_component(hass, "homeassistant", {})
     await hass.async_start()
     form = await hass.config_entries.flow.async_init("mqtt", context={"source": "user"})
-    result = await hass.config_entries.flow.async_configure(form["flow_id"], {"broker": "127.0.0.1"} | answers)
+    await hass.config_entries.flow.async_configure(form["flow_id"], {"next_step_id": "broker"})
+    fixed = {"broker": "127.0.0.1", "other_settings": {"set_client_cert": False, "set_ca_cert": "off"}}
+    result = await hass.config_entries.flow.async_configure(form["flow_id"], fixed | answers)
     assert result["type"] == "create_entry", result
     return hass, result["result"]
 
