@@ -34,13 +34,13 @@ impl ForwardStreams {
         forward: Option<SavedForward>,
         is_stored: bool,
     ) {
-        self.inherited.lock().streams.entry(name.clone()).or_default().insert(sequence, forward, is_stored);
+        self.inherited.lock().entry(name.clone()).or_default().insert(sequence, forward, is_stored);
         self.context.activity.note();
     }
 
     /// Like [`ForwardStreams::inherit`], for a run: a range of messages whose bodies are not in memory.
     pub fn inherit_paged_out_range(&self, name: &ForwardStreamId, run: MessageRun, is_stored: bool) {
-        self.inherited.lock().streams.entry(name.clone()).or_default().insert_run(run, is_stored);
+        self.inherited.lock().entry(name.clone()).or_default().insert_run(run, is_stored);
         self.context.activity.note();
     }
 
@@ -52,7 +52,7 @@ impl ForwardStreams {
     ) {
         if !loose.is_empty() || !runs.is_empty() {
             let mut inherited = self.inherited.lock();
-            let stream = inherited.streams.entry(name.clone()).or_default();
+            let stream = inherited.entry(name.clone()).or_default();
             loose.into_iter().for_each(|(sequence, forward)| stream.insert(sequence, Some(forward), false));
             runs.into_iter().for_each(|run| stream.insert_run(run, false));
             self.context.activity.note();
@@ -82,7 +82,7 @@ impl ForwardStreams {
     /// Drops the inherited forwards for a node that is forgotten. Adds those that it had not accepted to `dropped`.
     pub(super) fn drop_inherited(&self, to: &NodeName, dropped: &mut CountedPublishIds) {
         let mut inherited = self.inherited.lock();
-        let streams = inherited.streams.iter_mut().filter(|(name, _)| name.to == *to);
+        let streams = inherited.iter_mut().filter(|(name, _)| name.to == *to);
         streams.for_each(|(_, stream)| dropped.add(&stream.give_up(u64::MAX)));
     }
 
@@ -91,7 +91,7 @@ impl ForwardStreams {
     pub(crate) fn report_kept_as_lost(&self, to: &NodeName) {
         let own = self.context.peers.find(to).map(|peer| peer.stream().stored().publishes(0..=u64::MAX));
         let mut kept = own.unwrap_or_default();
-        for (_, stream) in self.inherited.lock().streams.iter().filter(|(name, _)| name.to == *to) {
+        for (_, stream) in self.inherited.lock().iter().filter(|(name, _)| name.to == *to) {
             kept.add(&stream.log.publishes(0..=u64::MAX));
         }
         self.context.blocks().note_messages_removed(
@@ -105,7 +105,6 @@ impl ForwardStreams {
     pub(crate) fn inherited_origins(&self) -> BTreeSet<IncarnationId> {
         let inherited = self.inherited.lock();
         inherited
-            .streams
             .iter()
             .filter(|(_, it)| !it.log.is_empty())
             .map(|(name, _)| name.origin.clone())
@@ -121,7 +120,7 @@ impl ForwardStreams {
     /// delivers in place of other origins.
     pub fn backlog(&self, peer: &Peer, now: Instant) -> BacklogSize {
         let (mut backlog, inherited) = (peer.backlog(now), self.inherited.lock());
-        let streams = inherited.streams.iter().filter(|(name, _)| name.to == *peer.name());
+        let streams = inherited.iter().filter(|(name, _)| name.to == *peer.name());
         streams.for_each(|(_, stream)| stream.count(&mut backlog, now));
         backlog
     }
@@ -143,10 +142,8 @@ impl ForwardStreams {
             .filter(|_| origin == self.number())
             .map(|it| it.stream().forwards_after(position));
         let inherited = self.inherited.lock();
-        let streams = inherited
-            .streams
-            .iter()
-            .filter(|(name, _)| name.to == *to && origin_id_of(&name.origin) == origin);
+        let streams =
+            inherited.iter().filter(|(name, _)| name.to == *to && origin_id_of(&name.origin) == origin);
         streams.map(|(_, stream)| stream.log.after(position)).chain(own).collect()
     }
 
@@ -156,10 +153,8 @@ impl ForwardStreams {
             return self.context.peers.find(to).map_or(0, |peer| peer.stream().newest_kept_position());
         }
         let inherited = self.inherited.lock();
-        let streams = inherited
-            .streams
-            .iter()
-            .filter(|(name, _)| name.to == *to && origin_id_of(&name.origin) == origin);
+        let streams =
+            inherited.iter().filter(|(name, _)| name.to == *to && origin_id_of(&name.origin) == origin);
         streams.map(|(_, stream)| stream.log.last_number()).max().unwrap_or_default()
     }
 
@@ -171,21 +166,12 @@ impl ForwardStreams {
     ) -> BTreeMap<NodeName, BTreeSet<u64>> {
         let names: Vec<ForwardStreamId> = {
             let inherited = self.inherited.lock();
-            inherited
-                .streams
-                .iter()
-                .filter(|(_, it)| !it.log.is_empty())
-                .map(|(name, _)| name.clone())
-                .collect()
+            inherited.iter().filter(|(_, it)| !it.log.is_empty()).map(|(name, _)| name.clone()).collect()
         };
         let mut leftovers = BTreeMap::<_, BTreeSet<u64>>::new();
         for name in names {
             let is_leftover = origin_id_of(&name.origin) == self.number() || has_left(&name.to);
-            self.inherited
-                .lock()
-                .streams
-                .entry(name.clone())
-                .and_modify(|stream| stream.is_leftover = is_leftover);
+            self.inherited.lock().entry(name.clone()).and_modify(|stream| stream.is_leftover = is_leftover);
             if is_leftover {
                 leftovers.entry(name.to).or_default().insert(origin_id_of(&name.origin));
             }
@@ -197,7 +183,6 @@ impl ForwardStreams {
     pub(crate) fn drop_streams_to_departed_node(&self, to: &NodeName, origins: &BTreeSet<u64>) {
         let mut inherited = self.inherited.lock();
         let streams = inherited
-            .streams
             .iter_mut()
             .filter(|(name, _)| name.to == *to && origins.contains(&origin_id_of(&name.origin)));
         streams.for_each(|(_, stream)| stream.remove_through(u64::MAX));
@@ -215,8 +200,7 @@ impl ForwardStreams {
     pub(crate) fn pause_behind_inherited_streams(&self, me: &IncarnationId, now: Instant) {
         let mut names = self.paused.lock();
         let inherited = self.inherited.lock();
-        let earlier =
-            inherited.streams.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
+        let earlier = inherited.iter().filter(|(name, _)| name.origin.name == me.name && name.origin != *me);
         let waiting = earlier.filter(|(name, stream)| {
             !stream.is_fully_received_by(None) && !stream.is_leftover && name.to != me.name
         });
@@ -245,26 +229,26 @@ impl ForwardStreams {
         accepted: u64,
         released: u64,
     ) {
-        if let Some(stream) = self.inherited.lock().streams.get_mut(name) {
+        if let Some(stream) = self.inherited.lock().get_mut(name) {
             stream.handle_ack(from, accepted, released, clock::now());
         }
     }
 
     /// Returns whether this node has any inherited stream.
     pub(crate) fn has_inherited(&self) -> bool {
-        !self.inherited.lock().streams.is_empty()
+        !self.inherited.lock().is_empty()
     }
 
     /// Returns the names of all inherited streams.
     pub(crate) fn inherited_names(&self) -> Vec<ForwardStreamId> {
-        self.inherited.lock().streams.keys().cloned().collect()
+        self.inherited.lock().keys().cloned().collect()
     }
 
     /// Moves the messages of long inherited streams into blocks, and removes the streams that are empty in memory and
     /// on disk.
     pub(crate) fn page_out_and_prune_inherited(&self) {
         let is_saved = self.saved_forwards.is_on();
-        self.inherited.lock().streams.retain(|_, stream| {
+        self.inherited.lock().retain(|_, stream| {
             stream.page(self.context.blocks());
             !stream.log.is_empty() || is_saved && stream.unsaved() > 0
         });
@@ -285,13 +269,12 @@ impl ForwardStreams {
             return None;
         }
         let window = self.context.blocks().budget().window_bytes();
-        if let Some(run) = self.inherited.lock().streams.get_mut(name).and_then(|it| it.poll_load(to, window))
-        {
+        if let Some(run) = self.inherited.lock().get_mut(name).and_then(|it| it.poll_load(to, window)) {
             load(run);
         }
         let wan_link = Some(self.context.round_trip_to(to))
             .filter(|it| *it >= SLOW_PATH_RTT_MIN || self.context.is_far(&to.name));
-        let batch = self.inherited.lock().streams.get_mut(name).and_then(|stream| {
+        let batch = self.inherited.lock().get_mut(name).and_then(|stream| {
             stream.wan_link = wan_link;
             stream.poll_send(to, now)
         })?;
@@ -317,7 +300,7 @@ impl ForwardStreams {
             return;
         }
         let mut inherited = self.inherited.lock();
-        let Some(stream) = inherited.streams.get_mut(name) else { return };
+        let Some(stream) = inherited.get_mut(name) else { return };
         let last = stream.log.last_older_than(0, self.context.config.forward.age, now);
         let lost = last.map(|last| stream.give_up(last)).unwrap_or_default();
         drop(inherited);

@@ -1,7 +1,6 @@
 //! Inherited streams: the stored forwards of origins that have ended or are unreachable. They keep their origin and
 //! their numbers, so that a destination takes each forward once, whichever node delivers it.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -30,12 +29,6 @@ pub struct ForwardStreamId {
     pub origin: IncarnationId,
     /// The destination.
     pub to: NodeName,
-}
-
-/// The streams that this node delivers in place of origins that have ended or are unreachable.
-#[derive(Debug, Default)]
-pub struct InheritedForwardStreams {
-    pub streams: BTreeMap<ForwardStreamId, InheritedForwardStream>,
 }
 
 /// The forwards from one ended or unreachable origin to one destination, kept until the destination allows their

@@ -34,7 +34,7 @@ impl ForwardStreams {
         let blocks = self.context.blocks();
         let (forwards, lost) =
             blocks.load(run.clone()).await.entries::<Forward>(InstantWallConverter::read());
-        if let Some(stream) = self.inherited.lock().streams.get_mut(name)
+        if let Some(stream) = self.inherited.lock().get_mut(name)
             && stream.log.backlog.handle_loaded(&run, forwards)
         {
             blocks.note_messages_removed(
@@ -79,7 +79,7 @@ impl ForwardStreams {
         });
         let own = sized.max_by_key(|(kept, _)| *kept).filter(|(kept, _)| *kept > 0);
         let mut inherited = self.inherited.lock();
-        let largest = inherited.streams.iter_mut().max_by_key(|(_, stream)| stream.log.bytes());
+        let largest = inherited.iter_mut().max_by_key(|(_, stream)| stream.log.bytes());
         if let Some((name, stream)) =
             largest.filter(|(_, it)| it.log.bytes() > own.as_ref().map_or(0, |own| own.0))
         {

@@ -93,7 +93,7 @@ impl ForwardStreams {
         };
         abandoned.into_iter().for_each(|peer| drop(save_own(peer)));
         let positions = self.context.peers.all().into_iter().map(save_own).collect();
-        for (name, stream) in &mut self.inherited.lock().streams {
+        for (name, stream) in self.inherited.lock().iter_mut() {
             stream.save(|number, forward| {
                 save(StoredForwardStreamKey::Inherited(name), StoredForwardChange::Single(number, forward))
             });
@@ -113,7 +113,7 @@ impl ForwardStreams {
     /// Notes that a new keeper has none of the stored forwards.
     pub fn begin_resend(&self) {
         self.context.peers.all().iter().for_each(|peer| peer.stream().stored().begin_resend());
-        self.inherited.lock().streams.values_mut().for_each(|stream| stream.log.begin_resend());
+        self.inherited.lock().values_mut().for_each(|stream| stream.log.begin_resend());
     }
 
     /// Like [`ForwardStreams::save_forwards`], for the next forwards that a new keeper lacks. Returns whether there are more.
@@ -124,7 +124,7 @@ impl ForwardStreams {
                 save(StoredForwardStreamKey::Own(peer.name()), StoredForwardChange::Single(number, forward))
             });
         }
-        for (name, stream) in &mut self.inherited.lock().streams {
+        for (name, stream) in self.inherited.lock().iter_mut() {
             has_more |= stream.log.resend(|number, forward| {
                 save(StoredForwardStreamKey::Inherited(name), StoredForwardChange::Single(number, forward))
             });
@@ -150,7 +150,7 @@ impl ForwardStreams {
         let mut peers = self.context.peers.all();
         peers.extend(self.saved_forwards.abandoned.lock().iter().cloned());
         let own: usize = peers.iter().map(|peer| peer.stream().unsaved()).sum();
-        own + self.inherited.lock().streams.values().map(|stream| stream.unsaved()).sum::<usize>()
+        own + self.inherited.lock().values().map(|stream| stream.unsaved()).sum::<usize>()
     }
 
     /// Confirms the publishes that have waited for a batch of forwards, which is stored now.

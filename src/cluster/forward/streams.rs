@@ -1,13 +1,13 @@
 //! Publishes on their way from and to other nodes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::NodeName;
 
-use super::inherited::InheritedForwardStreams;
+use super::inherited::{ForwardStreamId, InheritedForwardStream};
 use super::loss_alarms::LossWarningLimiter;
 use super::publications::PublishNumbering;
 use super::saved_forwards::ForwardPersistenceState;
@@ -28,7 +28,7 @@ pub struct ForwardStreams {
     pub(super) inbound: InboundStreams,
     pub(super) saved_forwards: ForwardPersistenceState,
     /// The streams that this node delivers in place of other origins. No other lock is taken while this one is held.
-    pub(super) inherited: Mutex<InheritedForwardStreams>,
+    pub(super) inherited: Mutex<BTreeMap<ForwardStreamId, InheritedForwardStream>>,
     /// The destinations that get no new forwards until they have those of this node's earlier incarnations. It stays locked
     /// while their streams are paused or resumed, so that no outdated decision comes last. Lock it before the streams.
     pub(super) paused: Mutex<BTreeSet<NodeName>>,
