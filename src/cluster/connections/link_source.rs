@@ -9,7 +9,7 @@ use super::link::RemoteEnd;
 use crate::cluster::Cluster;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Link;
-use crate::cluster::network::hop::{HopDrops, HopFrameRole, HopFrameSource, LinkWriteBatch};
+use crate::cluster::network::hop::{HopDrops, HopFrameRole, HopFrameSource, LinkWriteBatch, QueuedFrame};
 use crate::cluster::network::link::{LossProbeBudget, TailLossProbes};
 use crate::cluster::sets::{LINK_STATE_SET, ReplicatedSets};
 use crate::cluster::wire::forward::append_small_frame;
@@ -80,6 +80,14 @@ impl OutgoingFrameSource {
             self.append_pings(own, content, false, now);
         }
         LinkWriteBatch { carried, own, passing }
+    }
+
+    /// Returns the relayed frames of a batch to the front of the link's queue.
+    pub fn put_back(&self, passing: Vec<QueuedFrame>, now: Instant) {
+        let mut outdated = HopDrops::default();
+        let dropped = self.link.passing.lock().put_back(passing, &mut outdated, now);
+        self.count_dropped(dropped);
+        self.count_outdated(outdated);
     }
 
     /// Puts this node's frames into the link's queue: `carried` for further nodes, and `own` for the linked peer.

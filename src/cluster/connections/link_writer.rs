@@ -26,7 +26,7 @@ use crate::cluster::network::link::{LinkError, RecordSealer, TransportHandle, Wr
 use crate::cluster::network::link_state::is_slow;
 use crate::cluster::network::window::{FULL_WRITE_BYTES_MIN, SendClass, SendDemand, SendGrant, SentPiece};
 use crate::cluster::wan_link::WanLink;
-use crate::cluster::wire::frame::{self, LinkFrame};
+use crate::cluster::wire::frame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 use crate::machine::clock;
@@ -172,9 +172,8 @@ impl LinkWriter {
         self.own_bytes =
             batch.own.len() + batch.carried.iter().map(|(_, frames)| frames.len()).sum::<usize>();
         // A short round trip says nothing about bandwidth, so long frames go in pieces until the link has proved fast.
-        let is_doubtful = !self.is_proven && batch.passing.is_empty();
-        if is_doubtful && (has_long_frame(batch.own) || batch.carried.iter().any(|it| has_long_frame(&it.1)))
-        {
+        if !self.is_proven && batch.has_long_frame() {
+            self.source.put_back(batch.passing, now);
             self.source.enqueue(&batch.carried, batch.own, now);
             out.clear();
             return self.pack_streams(out, false, now);
@@ -363,18 +362,6 @@ fn append_chunks(out: &mut Vec<u8>, bytes: &[u8]) -> Result<(), frame::FrameErro
     bytes
         .chunks(NON_URGENT_WRITE_BYTES_MAX)
         .try_for_each(|it| frame::append(out, kind::CHUNKS, false, |out| out.extend_from_slice(it)))
-}
-
-fn has_long_frame(mut frames: &[u8]) -> bool {
-    while frames.len() > NON_URGENT_WRITE_BYTES_MAX
-        && let Ok(Some((_, length))) = LinkFrame::parse(frames)
-    {
-        if length > NON_URGENT_WRITE_BYTES_MAX {
-            return true;
-        }
-        frames = frames.get(length..).unwrap_or_default();
-    }
-    false
 }
 
 /// Writes and flushes the bytes. A peer that does not read for too long counts as silent.

@@ -32,7 +32,7 @@ mod tests;
 pub use chunks::{CompressionWindow, FIVE_STREAMS_PROTOCOL};
 pub use flight::LongFrameCongestionWindow;
 pub use packer::{LinkWriteBatch, RelayedFrameDedupEncoder};
-pub use queue::{HopDrops, HopQueue};
+pub use queue::{HopDrops, HopQueue, QueuedFrame};
 pub use records::{HopDecoderOutput, HopRecordDecoder, WanControl};
 pub use streams::{
     HopFrameRole, HopFrameSource, HopWrite, HopWriteLimits, HopWriteSize, NON_URGENT_WRITE_BYTES_MAX,

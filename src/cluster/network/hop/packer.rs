@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use super::queue::QueuedFrame;
 use super::records::HopRecordEncoder;
+use super::streams::NON_URGENT_WRITE_BYTES_MAX;
 use crate::cluster::wire::frame::{self, LinkFrame};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
@@ -28,6 +29,15 @@ pub struct LinkWriteBatch<'a> {
     /// The frames that this node relays for others. They go last, so that they cannot overtake earlier changes of the
     /// replicated sets.
     pub passing: Vec<QueuedFrame>,
+}
+
+impl LinkWriteBatch<'_> {
+    /// Returns whether any frame is longer than one write of a slow hop.
+    pub fn has_long_frame(&self) -> bool {
+        let (carried, passing) =
+            (self.carried.iter().map(|it| &it.1[..]), self.passing.iter().map(|it| &it.frame[..]));
+        carried.chain(passing).chain([&self.own[..]]).any(has_long_frame)
+    }
 }
 
 /// Encodes the relayed frames of a link, so that a message for several nodes is sent only once.
@@ -92,4 +102,16 @@ impl RelayedFrameDedupEncoder {
         }
         content
     }
+}
+
+fn has_long_frame(mut frames: &[u8]) -> bool {
+    while frames.len() > NON_URGENT_WRITE_BYTES_MAX
+        && let Ok(Some((_, length))) = LinkFrame::parse(frames)
+    {
+        if length > NON_URGENT_WRITE_BYTES_MAX {
+            return true;
+        }
+        frames = frames.get(length..).unwrap_or_default();
+    }
+    false
 }

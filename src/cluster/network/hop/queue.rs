@@ -192,6 +192,12 @@ impl HopQueue {
         taken
     }
 
+    /// Puts frames from [`HopQueue::take`] in front of the waiting ones. Returns how many were dropped for lack of room.
+    pub fn put_back(&mut self, taken: Vec<QueuedFrame>, dropped: &mut HopDrops, now: Instant) -> u64 {
+        let later = self.take(usize::MAX, dropped, now);
+        taken.iter().chain(&later).map(|it| self.push(&it.head, &it.frame, now)).sum()
+    }
+
     /// Queues a control message of the WAN link, such as a ping. Drops it if too many are waiting.
     pub fn push_control(&mut self, control: WanControl) {
         if self.controls.len() < QUEUED_WAN_CONTROL_MESSAGES_MAX {

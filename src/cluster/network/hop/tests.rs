@@ -7,8 +7,8 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::records::HopRecordEncoder;
 use super::{
-    HopDecoderOutput, HopDrops, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize, SlowHopReader,
-    SlowHopWriter,
+    HopDecoderOutput, HopDrops, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize, LinkWriteBatch,
+    SlowHopReader, SlowHopWriter,
 };
 use crate::backlog::LatestOnlyTopics;
 use crate::cluster::network::link::MalformedWanFrame;
@@ -90,6 +90,20 @@ fn acknowledgements_overtake_origins_share_and_qos_0_gets_stale() {
         (0..40).filter_map(|_| queue.pop(false, &mut dropped, now + Duration::from_secs(11))).collect();
     let of_second = first.iter().filter(|queued| queued.head == way(2, 9)).count();
     assert!((15..=25).contains(&of_second) && dropped.stale == 1, "{of_second} {dropped:?}");
+}
+
+#[test]
+fn a_batch_with_a_long_frame_goes_back_in_front_of_later_frames() {
+    let (mut queue, now, mut dropped) = (HopQueue::default(), Instant::now(), HopDrops::default());
+    let frames =
+        [(1, 10), (2, 100_000), (3, 10)].map(|(at, len)| frame_of(kind::FORWARD, at, at, &vec![0; len]));
+    queue.push(&way(1, 9), &frames.concat(), now);
+    let passing = queue.take(1000, &mut dropped, now);
+    let batch = LinkWriteBatch { carried: Vec::new(), own: &mut Vec::new(), passing };
+    assert!(batch.passing.len() == 2 && batch.has_long_frame());
+    assert_eq!(queue.put_back(batch.passing, &mut dropped, now), 0);
+    let sent = std::iter::from_fn(|| queue.pop(false, &mut dropped, now)).map(|it| it.frame.to_vec());
+    assert!(sent.eq(frames) && queue.routed_bytes() == 0);
 }
 
 #[test]
