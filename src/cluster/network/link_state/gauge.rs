@@ -120,8 +120,15 @@ impl LinkQualityGauge {
         }
         // The node has come to a LAN. The former losses would make the link switch to QUIC, which floods the next slow network.
         if former.shortest() > FAST && self.network.shortest() <= FAST {
-            (self.loss, self.loss_at_answer) = Default::default();
-            self.link.iter_mut().for_each(|link| link.had_outage = true);
+            self.loss = PacketLossMeter::default();
+            if let Some(link) = &mut self.link {
+                link.had_outage = true;
+                // A thin link looks like a LAN whenever its queue drains, and each switch loses the frames in flight.
+                if reading.transport == LinkTransport::Quic {
+                    self.loss.mark_lossy(link.began);
+                }
+            }
+            self.loss_at_answer = self.loss;
         }
         if self.network.is_thin {
             // Congestion is no fault of the link. So its degradations are forgotten, as are the TCP losses from just

@@ -115,6 +115,7 @@ struct Bench {
     packets: (u64, u64),
     network: NetworkConditions,
     moved: Option<Instant>,
+    transport: LinkTransport,
     published: Vec<PublishedLinkQuality>,
 }
 
@@ -131,6 +132,7 @@ impl Bench {
             packets: (0, 0),
             network: NetworkConditions::default(),
             moved: None,
+            transport: LinkTransport::Tcp,
             published: Vec::new(),
         }
     }
@@ -148,7 +150,7 @@ impl Bench {
                 id: 1,
                 end: 7,
                 moved: self.moved,
-                transport: LinkTransport::Tcp,
+                transport: self.transport,
                 proof,
                 silent_since: Some(proof.answered).filter(|at| self.now >= *at + Duration::from_millis(900)),
                 network: self.network,
@@ -217,6 +219,23 @@ fn the_first_losses_of_a_busy_link_count_at_once_and_those_of_an_outage_do_not()
     assert_eq!(bench.gauge.best_transport(), LinkTransport::Quic);
     bench.run(30_000, true, (10, 0));
     assert_eq!(bench.gauge.best_transport(), LinkTransport::Tcp);
+}
+
+#[test]
+fn a_new_quic_link_stays_for_a_minute_while_its_queue_fills_and_drains() {
+    let mut bench = Bench { transport: LinkTransport::Quic, ..Bench::new() };
+    let queued = NetworkConditions {
+        delay: Duration::from_millis(200),
+        is_thin: true,
+        ..NetworkConditions::default()
+    };
+    for second in 1..70 {
+        for network in [queued, NetworkConditions::default()] {
+            bench.network = network;
+            bench.run(500, true, (10, 0));
+        }
+        assert_eq!(bench.gauge.best_transport() == LinkTransport::Quic, second <= 60, "after {second} s");
+    }
 }
 
 #[test]
