@@ -180,15 +180,16 @@ impl Lane {
 
     /// Returns the sequence number that a peer must have reached to be of use.
     pub fn wanted_version(&self) -> u64 {
-        match (&self.staged, self.doubt) {
-            (Some(staged), _) => staged.frontier.version,
-            (None, Some(_)) => self.seq,
-            (None, None) => self.seq.saturating_add(1),
-        }
+        self.staged.as_ref().map_or_else(|| self.wanted_version_without_pieces(), |it| it.frontier.version)
     }
 
-    /// Drops the pieces of an unfinished transfer. This is needed when their sender has gone and no other node has that
-    /// state.
+    /// Like [`wanted_version`](Lane::wanted_version), without the pieces of an unfinished transfer.
+    pub(crate) fn wanted_version_without_pieces(&self) -> u64 {
+        self.seq.saturating_add(u64::from(self.doubt.is_none()))
+    }
+
+    /// Drops the pieces of an unfinished transfer. This is needed when their sender has gone, and other nodes have only
+    /// an earlier state.
     pub fn abandon_staged(&mut self) {
         self.staged = None;
     }

@@ -39,26 +39,38 @@ impl Lane {
         early.into_elements().chain(self.elements.into_elements()).filter(move |(dot, _)| *dot > withdrawn)
     }
 
-    /// Lets a piece that was just staged count, if it belongs to the first interval. Returns the change.
+    /// Lets a piece that was just staged count, if it belongs to the first interval. [Hidden](Lane::hide_pieces) pieces
+    /// count again. Returns the change.
     pub(crate) fn make_piece_visible(&mut self, piece: &Interval) -> Change {
         let Some(staged) = self.staged.as_ref().filter(|_| self.seq == 0) else { return Change::default() };
         let early = &mut self.turns.early;
-        let mut change = difference(early, &staged.added, piece.from.covered, piece.to.covered);
+        let after = if early.len() == 0 { 0 } else { piece.from.covered };
+        let mut change = difference(early, &staged.added, after, piece.to.covered);
         change
             .removed
             .splice(..0, piece.removed.iter().filter_map(|dot| Some((dot, early.get(dot)?.clone()))));
         change.removed.iter().for_each(|(dot, _)| _ = early.remove(*dot));
         change.added.iter().for_each(|(dot, element)| _ = early.insert(*dot, element.clone()));
-        early.share_runs(&staged.added, piece.from.covered, piece.to.covered);
+        early.share_runs(&staged.added, after, piece.to.covered);
         self.without_withdrawn(change)
     }
 
     /// Returns what a change of the state does to the elements that count. If a transfer has ended in any way, its pieces
     /// count only as far as the state has them.
-    pub(crate) fn count_change(&mut self, mut change: Change) -> Change {
+    pub(crate) fn count_change(&mut self, change: Change) -> Change {
         if self.staged.is_none() && self.has_visible_pieces() {
-            change = difference(&std::mem::take(&mut self.turns.early), &self.elements, 0, u64::MAX);
+            return self.show_state_only();
         }
+        self.without_withdrawn(change)
+    }
+
+    /// Lets the pieces of an unfinished transfer count no longer, but keeps them. Returns the change.
+    pub(crate) fn hide_pieces(&mut self) -> Change {
+        if self.has_visible_pieces() { self.show_state_only() } else { Change::default() }
+    }
+
+    fn show_state_only(&mut self) -> Change {
+        let change = difference(&std::mem::take(&mut self.turns.early), &self.elements, 0, u64::MAX);
         self.without_withdrawn(change)
     }
 

@@ -61,12 +61,16 @@ impl Node {
                 self.moved(*set, incarnation_id, change, now);
                 self.acknowledge(*set, incarnation_id, from, now);
                 self.forward_lane_change(*set, incarnation_id, from, now);
-                self.finish_repair(*set, incarnation_id, from, now);
+                if !self.precedes_answer(&delta) {
+                    self.finish_repair(*set, incarnation_id, from, now);
+                }
             }
             Outcome::Staged => {
                 self.counters.delta_staged += 1;
                 self.report_piece(&delta, now);
-                self.continue_repair(*set, incarnation_id, from, now);
+                if !self.precedes_answer(&delta) {
+                    self.continue_repair(*set, incarnation_id, from, now);
+                }
             }
             Outcome::Duplicate => {
                 self.counters.delta_duplicate += 1;
@@ -140,7 +144,7 @@ impl Node {
         let Some(slot) = self.slot(&pull.replica) else { return Ok(()) };
         let Some(link) = self.links.get_mut(from) else { return Ok(()) };
         if link.told.is_none() || self.paths.is_awaited(pull.set) {
-            link.suspend_push(pull.set, slot, seq);
+            link.suspend_push(pull.set, &pull.replica, slot, seq);
         }
         let lane = (pull.set, pull.replica);
         if link.asked.insert(lane.clone(), (pull.from, pull.held)).is_none() {

@@ -22,6 +22,8 @@ const ALWAYS_FORWARD_LINKS_MAX: usize = 8;
 pub(super) struct LanePushes {
     incarnation_id: IncarnationId,
     by_set: Vec<LanePush>,
+    /// Whether this node passes the lanes on to the peer. Until then, the peer has only requested them.
+    has_begun: bool,
 }
 
 /// One lane, as it is pushed to one peer.
@@ -76,11 +78,12 @@ impl LinkSync {
     pub(super) fn note_peer_applied(&mut self, set: SetId, lane: MemberSlot, seq: u64) -> bool {
         self.applied.raise(set, lane, seq);
         let push = self.push_mut(set, lane);
-        push.map(|push| push.note_applied_up_to(seq)).is_some()
+        push.map(|push| push.note_applied_up_to(seq)).is_some() && self.pushes[&lane].has_begun
     }
 
-    pub(super) fn suspend_push(&mut self, set: SetId, lane: MemberSlot, until: u64) {
-        if let Some(push) = self.push_mut(set, lane) {
+    /// Holds back the pushes of a lane that the peer requests, also those that begin later.
+    pub(super) fn suspend_push(&mut self, set: SetId, owner: &IncarnationId, lane: MemberSlot, until: u64) {
+        if let Some(push) = self.pushes_of(owner, lane).by_set.get_mut(usize::from(set.0)) {
             push.suspended_until = Some(until);
         }
     }
@@ -114,21 +117,28 @@ impl LinkSync {
         self.pushes.get_mut(&lane)?.by_set.get_mut(usize::from(set.0))
     }
 
-    /// Returns the state of a lane's push. A new push begins at the state that the peer has.
+    /// Returns the state of a lane's push, and begins the push if it has not begun.
     fn get_or_begin_push(
         &mut self,
         set: SetId,
         incarnation_id: &IncarnationId,
         lane: MemberSlot,
     ) -> Option<&mut LanePush> {
-        let pushes = self.pushes.entry(lane).or_insert_with(|| {
+        let pushes = self.pushes_of(incarnation_id, lane);
+        pushes.has_begun = true;
+        pushes.by_set.get_mut(usize::from(set.0))
+    }
+
+    /// Returns the pushes of an incarnation's lanes. New ones are at the state that the peer has.
+    fn pushes_of(&mut self, incarnation_id: &IncarnationId, lane: MemberSlot) -> &mut LanePushes {
+        self.pushes.entry(lane).or_insert_with(|| {
             let begin = |set| LanePush { sent: self.applied.get(set, lane), ..LanePush::default() };
             LanePushes {
                 incarnation_id: incarnation_id.clone(),
                 by_set: self.applied.sets().map(begin).collect(),
+                has_begun: false,
             }
-        });
-        pushes.by_set.get_mut(usize::from(set.0))
+        })
     }
 }
 

@@ -16,6 +16,9 @@ pub(super) struct LaneRepair {
     /// The time of the next request.
     pub due: Instant,
     asked: Option<IncarnationId>,
+    /// The least version of the answer that a quiet link will bring, or 0 on another link. A delta with a lower version
+    /// has left before the request arrived.
+    answer_version: u64,
     attempts: usize,
     /// The kind of answer that has arrived.
     answered: Option<PullAnswerKind>,
@@ -102,7 +105,7 @@ impl Node {
     /// Schedules a request for a lane at `due`, in case it is still behind then.
     pub(super) fn want(&mut self, set: SetId, incarnation_id: &IncarnationId, due: Instant) {
         let key = (set, incarnation_id.clone());
-        let new = LaneRepair { due, asked: None, attempts: 0, answered: None };
+        let new = LaneRepair { due, asked: None, answer_version: 0, attempts: 0, answered: None };
         let repair = self.repairs.entry(key).or_insert(new);
         if repair.asked.is_none() && repair.due > due {
             repair.due = due;
@@ -182,14 +185,10 @@ impl Node {
             return;
         }
         let attempts = self.repairs.get(&(set, incarnation_id.clone())).map_or(0, |repair| repair.attempts);
-        let mut source = self.source(set, incarnation_id, attempts);
-        if source.is_none() && self.lane(set, incarnation_id).is_some_and(|lane| lane.is_staging()) {
-            if let Some(lane) = self.sets[usize::from(set.0)].get_or_create_lane_copy(incarnation_id) {
-                lane.abandon_staged();
-            }
-            self.report_transfer(set, incarnation_id, Default::default(), now);
-            source = self.source(set, incarnation_id, attempts);
-        }
+        let wanted = self.lane(set, incarnation_id).map_or(1, |lane| lane.wanted_version());
+        let source = self
+            .source(set, incarnation_id, wanted, attempts)
+            .or_else(|| self.interrupt_transfer(set, incarnation_id, attempts, now));
         let busy = |peer: &IncarnationId| {
             let asked = self.repairs.values().filter(|repair| repair.asked.as_ref() == Some(peer));
             asked.count() >= self.config.max_pulls_per_peer
@@ -197,8 +196,6 @@ impl Node {
         let busy = source.as_ref().is_some_and(busy);
         let timeout =
             source.as_ref().map_or(self.config.pull_timeout, |peer| self.pull_timeout(peer, attempts));
-        let (from, held) =
-            self.lane(set, incarnation_id).map_or((Frontier::START, 0), |lane| lane.wanted_from());
         let Some(repair) = self.repairs.get_mut(&(set, incarnation_id.clone())) else { return };
         match source {
             None => {
@@ -210,14 +207,62 @@ impl Node {
                 repair.due = now + Duration::from_millis(10) + self.round_trip;
             }
             Some(peer) => {
-                repair.asked = Some(peer.clone());
                 repair.attempts += 1;
-                repair.due = now + timeout;
-                self.counters.pulls_sent += 1;
-                let pull = Pull { set, replica: incarnation_id.clone(), from, held };
-                self.outbox.push_back((peer, PendingMessage::Message(Message::Pull(pull))));
+                self.request_piece(set, incarnation_id, peer, now + timeout);
             }
         }
+    }
+
+    /// Handles that no peer can continue an unfinished transfer, if there is one. Returns a peer with an earlier state that is
+    /// still news. Without such a peer, the pieces are kept for their sender's return.
+    fn interrupt_transfer(
+        &mut self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        attempts: usize,
+        now: Instant,
+    ) -> Option<IncarnationId> {
+        let lane = self.lane(set, incarnation_id).filter(|lane| lane.is_staging())?;
+        let source = self.source(set, incarnation_id, lane.wanted_version_without_pieces(), attempts);
+        let outlives_owner = self.registers[usize::from(set.0)].as_ref().is_some_and(|it| it.adopts());
+        let lane = self.sets[usize::from(set.0)].get_or_create_lane_copy(incarnation_id)?;
+        if source.is_some() {
+            lane.abandon_staged();
+        } else if outlives_owner {
+            // These values stay valid, and this node may have their last copy.
+            return None;
+        }
+        let change = lane.hide_pieces();
+        self.report(set, incarnation_id, change, now);
+        source
+    }
+
+    /// Requests the next piece of a lane that is being repaired. The answer is overdue at `due`.
+    fn request_piece(&mut self, set: SetId, lane: &IncarnationId, peer: IncarnationId, due: Instant) {
+        let answer_version = if self.is_quiet(&peer) { self.known_seq_at(&peer, set, lane) } else { 0 };
+        if let Some(repair) = self.repairs.get_mut(&(set, lane.clone())) {
+            (repair.asked, repair.answer_version, repair.due) = (Some(peer.clone()), answer_version, due);
+        }
+        let (from, held) = self.lane(set, lane).map_or((Frontier::START, 0), |it| it.wanted_from());
+        self.counters.pulls_sent += 1;
+        let pull = Pull { set, replica: lane.clone(), from, held };
+        self.outbox.push_back((peer, PendingMessage::Message(Message::Pull(pull))));
+    }
+
+    /// Returns the sequence number up to which a linked peer is known to have a lane.
+    fn known_seq_at(&self, peer: &IncarnationId, set: SetId, lane: &IncarnationId) -> u64 {
+        match self.members.get(lane) {
+            Some(owner) if peer == lane => owner.known_seq(set),
+            Some(owner) => self.links.get(peer).map_or(0, |link| link.has(set, owner.slot)),
+            None => 0,
+        }
+    }
+
+    /// Returns whether the answer to a request is still to come after this delta. Each further request would be answered in
+    /// full, behind the first one.
+    pub(super) fn precedes_answer(&self, delta: &Delta) -> bool {
+        let repair = self.repairs.get(&(delta.set, delta.replica.clone()));
+        repair.is_some_and(|it| it.asked.is_some() && delta.interval.to.version < it.answer_version)
     }
 
     /// Returns how long to wait for the answer to a request. A quiet link has not lost the earlier `attempts`, but is slow.
@@ -230,10 +275,15 @@ impl Node {
         }
     }
 
-    /// Returns the peer to ask. The owner comes first, and then every other time. In between the other peers take
-    /// turns. A silent peer is not asked.
-    fn source(&self, set: SetId, incarnation_id: &IncarnationId, attempts: usize) -> Option<IncarnationId> {
-        let wanted = self.lane(set, incarnation_id).map_or(1, |lane| lane.wanted_version());
+    /// Returns the peer to ask for the version `wanted`. The owner comes first, and then every other time. In between the
+    /// other peers take turns. A silent peer is not asked.
+    fn source(
+        &self,
+        set: SetId,
+        incarnation_id: &IncarnationId,
+        wanted: u64,
+        attempts: usize,
+    ) -> Option<IncarnationId> {
         let slot = self.slot(incarnation_id)?;
         let works = |link: &super::LinkSync| link.told.as_ref().is_none_or(|told| !told.is_silent);
         let owner_has = self.links.get(incarnation_id).is_some_and(works)
@@ -293,16 +343,7 @@ impl Node {
         if repair.asked.as_ref().is_some_and(|asked| asked != from) {
             return;
         }
-        let timeout = self.pull_timeout(from, 0);
-        let (at, held) =
-            self.lane(set, incarnation_id).map_or((Frontier::START, 0), |lane| lane.wanted_from());
-        if let Some(repair) = self.repairs.get_mut(&(set, incarnation_id.clone())) {
-            repair.asked = Some(from.clone());
-            repair.due = now + timeout;
-        }
-        self.counters.pulls_sent += 1;
-        let pull = Pull { set, replica: incarnation_id.clone(), from: at, held };
-        self.outbox.push_back((from.clone(), PendingMessage::Message(Message::Pull(pull))));
+        self.request_piece(set, incarnation_id, from.clone(), now + self.pull_timeout(from, 0));
     }
 
     /// Ends the repair of a lane that has come to a new sequence number. If the lane is still behind, requests more.

@@ -148,6 +148,47 @@ fn retained_messages_count_as_they_arrive_and_beaten_ones_go_with_the_last() {
 }
 
 #[test]
+fn a_transfer_goes_on_after_a_break_without_any_source() {
+    let (mut script, [a, b]) = (script(), ["a", "b"].map(|name| incarnation_id(name, 1)));
+    let mut arrived = 0;
+    // Each contact carries one request and its answer.
+    for _ in 0..3 {
+        let now = script.now;
+        let [from_a, from_b] = ["a", "b"].map(|name| script.nodes[name].hello(now));
+        assert!(script.node("a").handle_quiet_link_up(b.clone(), from_b, now));
+        assert!(script.node("b").handle_quiet_link_up(a.clone(), from_a, now));
+        script.now += Duration::from_secs(1);
+        let now = script.now;
+        script.node("a").handle_tick(now);
+        for (from, sender, to) in [("a", &a, "b"), ("b", &b, "a")] {
+            while let Some((_, message)) = script.node(from).poll_transmit() {
+                script.node(to).handle_message(sender, message, now).unwrap();
+            }
+        }
+        let before = std::mem::replace(&mut arrived, script.node("a").staged(SESSIONS, &b).unwrap());
+        assert!(arrived > before, "{arrived} after {before}");
+        assert_eq!(script.node("a").winner_count(SESSIONS), arrived);
+        script.unlink("a", "b");
+        script.pass(Duration::from_secs(100), &[]);
+        assert_eq!(script.node("a").winner_count(SESSIONS), 0);
+    }
+}
+
+#[test]
+fn retained_messages_of_an_unfinished_transfer_stay_when_their_owner_is_gone() {
+    let (mut script, b) = (with_first_retained_piece(), incarnation_id("b", 1));
+    let (arrived, now) = (script.node("a").winner_count(RETAINED), script.now);
+    script.node("a").handle_link_down(&b, now);
+    script.observe("a", &b, false, Status::Running);
+    for time in [Duration::from_secs(100), config().forget_after] {
+        script.pass(time, &[]);
+        assert_eq!(script.node("a").winner_count(RETAINED), arrived);
+        assert_eq!(first_retained_value(&mut script), b"new");
+    }
+    assert_eq!(script.node("a").elements_of(RETAINED, &incarnation_id("a", 1)).count() as u64, arrived);
+}
+
+#[test]
 fn a_retained_message_that_an_unfinished_transfer_beats_is_not_lost() {
     let mut script = with_first_retained_piece();
     let now = script.now;
