@@ -12,7 +12,7 @@
 //! requests what is missing (`repair`). Periodic digests show which nodes are behind (`digest`, and `beat` in large
 //! clusters); links that lose nothing do without them (`quiet`).
 //! Only `repair` repeats anything, so a lost message costs time and nothing else. `merge` handles what
-//! arrives.
+//! arrives, and `pieces` limits how much travels at once.
 //!
 //! The other files: `members`, `departed` and `status` know the incarnations; `settlement` and `pending_acks` follow a
 //! change until it has reached all members; `neighbours` decides which links are needed; `registers` has the stamped
@@ -30,6 +30,7 @@ mod merge;
 mod neighbours;
 mod paths;
 mod pending_acks;
+mod pieces;
 mod push;
 mod quiet;
 mod registers;
@@ -481,7 +482,7 @@ impl Node {
                 self.handle_ack(from, ack, now);
                 Ok(())
             }
-            Message::Pull(pull) => self.handle_pull(from, pull),
+            Message::Pull(pull) => self.handle_pull(from, pull, now),
             Message::Digest(digest) => self.handle_digest(from, &digest, now),
             Message::Beat(beat) => self.handle_beat(from, &beat, now),
             Message::Ask(ask) => {

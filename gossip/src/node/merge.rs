@@ -133,7 +133,12 @@ impl Node {
         self.want(set, incarnation_id, now);
     }
 
-    pub(super) fn handle_pull(&mut self, from: &IncarnationId, pull: Pull) -> Result<(), MessageError> {
+    pub(super) fn handle_pull(
+        &mut self,
+        from: &IncarnationId,
+        pull: Pull,
+        now: Instant,
+    ) -> Result<(), MessageError> {
         if pull.from.covered > pull.from.version {
             return Err(MessageError::MalformedPull(from.clone()));
         }
@@ -143,6 +148,9 @@ impl Node {
         };
         let Some(slot) = self.slot(&pull.replica) else { return Ok(()) };
         let Some(link) = self.links.get_mut(from) else { return Ok(()) };
+        if let Some(told) = &mut link.told {
+            told.piece.handle_request(!pull.from.is_complete(), self.delta_bytes, self.round_trip, now);
+        }
         if link.told.is_none() || self.paths.is_awaited(pull.set) {
             link.suspend_push(pull.set, &pull.replica, slot, seq);
         }
@@ -160,7 +168,7 @@ impl Node {
         incarnation_id: IncarnationId,
     ) -> Option<Message> {
         let (from, held) = self.links.get_mut(peer)?.asked.remove(&(set, incarnation_id.clone()))?;
-        let interval = self.lane(set, &incarnation_id)?.interval(from, held, self.delta_bytes)?;
+        let interval = self.lane(set, &incarnation_id)?.interval(from, held, self.delta_bytes_for(peer))?;
         Some(Message::Delta(Delta { set, replica: incarnation_id, interval }))
     }
 

@@ -272,12 +272,12 @@ impl Node {
         set: SetId,
         incarnation_id: IncarnationId,
     ) -> Option<Message> {
-        let slot = self.slot(&incarnation_id)?;
+        let (slot, max_bytes) = (self.slot(&incarnation_id)?, self.delta_bytes_for(peer));
         let lane = self.sets.get(usize::from(set.0))?.lane(&incarnation_id)?;
         let push = self.links.get_mut(peer)?.push_mut(set, slot)?;
         push.queued = false;
         let from = Frontier::complete(push.sent);
-        let interval = lane.interval(from, push.sent, self.delta_bytes)?;
+        let interval = lane.interval(from, push.sent, max_bytes)?;
         push.sent = interval.to.version;
         push.in_flight += 1;
         if !interval.to.is_complete() {

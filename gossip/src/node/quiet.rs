@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::beat::diff_link_reports;
+use super::pieces::PieceSize;
 use super::slot::{MemberSlot, PeerAppliedSequences};
 use super::{Node, PendingMessage};
 use crate::delta::SetId;
@@ -41,6 +42,7 @@ pub(super) struct LastSentState {
     pub wants_all: bool,
     /// The round in which this node has asked for those, until a digest comes.
     pub asked_round: Option<u64>,
+    pub piece: PieceSize,
 }
 
 /// The incarnations that have left, and those that are forgotten and back.
@@ -60,6 +62,7 @@ impl Node {
             departures: Arc::new((hello.left.clone(), Vec::new())),
             wants_all: false,
             asked_round: None,
+            piece: PieceSize::default(),
         };
         self.open_link(peer, hello, Some(told), now)
     }
@@ -270,6 +273,12 @@ impl Node {
                 .push_back((peer.clone(), PendingMessage::Message(Message::Ask(Ask { everything: false }))));
         }
         self.digest_round < *told.asked_round.get_or_insert(self.digest_round) + HEADS_REQUEST_TIMEOUT_ROUNDS
+    }
+
+    /// Returns the most bytes of a delta for a linked peer.
+    pub(super) fn delta_bytes_for(&self, peer: &IncarnationId) -> usize {
+        let told = self.links.get(peer).and_then(|link| link.told.as_ref());
+        told.map_or(self.delta_bytes, |told| told.piece.bytes.min(self.delta_bytes))
     }
 
     pub(super) fn is_quiet(&self, peer: &IncarnationId) -> bool {
