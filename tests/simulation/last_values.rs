@@ -3,6 +3,7 @@
 use rumormq::codec::packet::QoS::{AtLeastOnce, AtMostOnce, ExactlyOnce};
 use rumormq::codec::packet::{RetainHandling, SubscriptionOptions};
 use support::packets::options;
+use support::random::Random;
 
 use crate::decisions::{Change, Decisions};
 use crate::isolation::isolated;
@@ -10,7 +11,7 @@ use crate::layout::Layout;
 use crate::mqtt::Login;
 use crate::rules::lasting;
 use crate::script::{Client, SOON, Script};
-use crate::world::HostId;
+use crate::world::{HostId, Line};
 
 const NOTHING: [&str; 0] = [];
 
@@ -357,5 +358,32 @@ fn a_will_from_an_isolated_node_is_corrected_although_that_node_is_lost() {
             got.extend(script.payloads(&monitor));
             assert_eq!(got.last().map(String::as_str), Some("online"), "{nodes} nodes: {got:?}");
         }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_cut_in_the_middle_of_a_heal_takes_no_delivered_value_back() {
+    const TOPICS: usize = 40;
+    isolated(|seed| {
+        let (script, mut random) = (&mut Script::new(seed, 2, |_| {}), Random::of(seed, 0));
+        let (camera, display) = (script.client(1, "camera"), script.connect(2, lasting("display")));
+        script.subscribe(&display, "picture/#");
+        cut(script);
+        script.nodes.world.run(4 * SOON);
+        for number in 0..TOPICS {
+            let picture = String::from_iter((0..5000).map(|_| char::from(b'0' + random.below(64) as u8)));
+            script.publish(&camera, &format!("picture/{number}"), &picture, true);
+        }
+        let line = Line { delay: 20, loss: 0.0, rate: 16 };
+        script.nodes.world.network().lines.extend([((1, 2), line), ((2, 1), line)]);
+        script.separate(&[1], &[2], false);
+        script.awaits("half of the pictures", 12 * SOON, |_| display.messages() >= TOPICS / 2);
+        cut(script);
+        script.nodes.world.run(12 * SOON);
+        script.separate(&[1], &[2], false);
+        script.await_converged(24 * SOON);
+        script.nodes.world.run(12 * SOON);
+        assert_eq!((display.messages(), corrections(script)), (TOPICS, 0.0));
     });
 }

@@ -16,7 +16,7 @@ use crate::expiring_map::{ExpiringMap, WhenFull};
 pub struct RetainedAwaitingReplication(ExpiringMap<Box<[u8]>, Stamp>);
 
 /// How long a forwarded retained message stays visible without an entry in the replicated set. After that, the entry is
-/// taken to be lost with its origin.
+/// taken to be lost with its origin, unless an unreachable member may still bring it.
 const RETAINED_REPLICATION_TIMEOUT: Duration = Duration::from_secs(5);
 /// The most forwarded retained messages that are visible before the replicated set has them. Further ones wait for the
 /// set.

@@ -240,7 +240,7 @@ impl RetainedMessages {
     /// to the set's value.
     fn take_overdue(&self, now: Instant) -> Vec<Box<[u8]>> {
         let is_overdue = self.kept.read().ahead.is_overdue(now);
-        if is_overdue && self.context.cluster().is_none_or(|cluster| cluster.sets.has_converged()) {
+        if is_overdue && self.context.cluster().is_none_or(|cluster| cluster.sets.has_all_retained()) {
             self.kept.write().ahead.take_overdue(now)
         } else {
             Vec::new()

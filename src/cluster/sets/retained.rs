@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::{Entry, SetId, Stamp, Winner};
+use rumormq_gossip::{Entry, MemberState, SetId, Stamp, Winner};
 
 use super::ReplicatedSets;
 use super::interest::{RETAINED_SET, SITE_LOCAL_RETAINED_SET, SITE_LOCAL_SEQUENCE_BIT};
@@ -188,6 +188,14 @@ impl ReplicatedSets {
     /// Returns whether this node has applied all changes that it knows of.
     pub fn has_converged(&self) -> bool {
         self.node().converged()
+    }
+
+    /// Returns whether no retained message is still to come: this node has converged, and no member is unreachable.
+    pub fn has_all_retained(&self) -> bool {
+        let node = self.node();
+        let is_unreachable =
+            |it| matches!(node.member_state(it), Some(MemberState::Suspect | MemberState::Dead));
+        node.converged() && !node.replicas().any(is_unreachable)
     }
 
     /// Calls `then` if the set has neither a message nor a tombstone for a topic. The set does not change meanwhile.
