@@ -189,6 +189,27 @@ fn a_long_round_trip_to_one_node_does_not_pace_the_publishers_of_a_lan() {
 
 #[test]
 #[ignore = "slow"]
+fn a_node_behind_a_relay_lags_only_if_its_network_is_slow() {
+    isolated(|seed| {
+        for (line, lags) in [(Line::LAN, false), (Line { delay: 500, ..Line::LAN }, true)] {
+            let mut script = Script::wired(seed, 3, |low, high| low + 1 == high);
+            script.nodes.world.network().lines.extend([((2, 3), line), ((3, 2), line)]);
+            let (behind, sensor) = (display(&mut script, 3, "plant/#"), script.client(1, "sensor"));
+            script.nodes.world.run(2 * MINUTE);
+            let answers = sensor.answers();
+            // The node's processor is busy for a moment.
+            script.nodes.world.pause(3);
+            sensor.send("plant/level", "1");
+            script.nodes.world.run(400);
+            assert_eq!(sensor.answers() > answers, lags, "whether the PUBACK has not waited for the node");
+            script.nodes.world.resume(3);
+            script.awaits("the message", SOON, |_| behind.messages() == 1 && sensor.answers() > answers);
+        }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn commands_expire_while_they_wait_for_a_full_link() {
     isolated(|seed| {
         let (mut script, mut random) = (with_laggard(seed, 2, 10), Random::of(seed, 0));

@@ -35,11 +35,12 @@ impl ForwardStallReason {
 }
 
 impl Peer {
-    /// Returns whether the peer has a link with the round trip of a LAN, and is reached over it.
+    /// Returns whether the peer is reached over a link or a path with the round trip of a LAN.
     pub fn is_on_lan(&self) -> bool {
-        let Some(link) = self.link().filter(|_| self.destination_and_first_relay().is_none()) else {
-            return false;
-        };
+        if self.destination_and_first_relay().is_some() {
+            return !self.is_far() && !self.delay().may_have_low_bandwidth();
+        }
+        let Some(link) = self.link() else { return false };
         // Probes forget a LAN sooner than the link's shortest round trip does. But a node that happens to probe only a slow
         // member takes all its network for slow, so the link's recent answers count, too.
         let probed = link.pings.lock().network.shortest();
