@@ -116,6 +116,27 @@ fn a_reboot_behind_a_satellite_is_no_conflict_of_names() {
     }
 }
 
+/// The peer wakes with the link to the former start, and has had no time to test it.
+#[test]
+#[ignore = "slow"]
+fn a_reboot_beside_a_suspended_peer_is_no_conflict_of_names() {
+    if !run_if_isolated(|seed| {
+        let network = NetworkProfile { nodes: 2, round_trip_ms: 80, ..NetworkProfile::default() };
+        let script = &mut Script::on_network(seed, 2, network, MINUTE);
+        script.nodes.world.run(MINUTE);
+        script.nodes.world.power_off(2);
+        script.nodes.start(2);
+        script.nodes.world.run(1_500);
+        script.nodes.world.pause(1);
+        script.nodes.world.run(6_500);
+        script.nodes.world.resume(1);
+        script.await_converged(MINUTE);
+        assert!(script.nodes.world.is_running(2));
+    }) {
+        run_seeds(1..=3);
+    }
+}
+
 /// The first start's claim is still known, and only the second start's replica is taken over.
 #[test]
 #[ignore = "slow"]

@@ -39,7 +39,10 @@ impl ClusterTransport {
             self.note_duplicate_name(holder, now);
             return Ok(());
         }
-        let first = *self.life.name_contested.get_or_init(|| now);
+        // A peer that has not answered for so long may have been suspended, and has then not tested its link.
+        let contested = &mut *self.life.name_contested.lock();
+        let first = contested.filter(|(_, last)| now < *last + ASK_AGAIN_AFTER).map_or(now, |it| it.0);
+        *contested = Some((first, now));
         match now.saturating_duration_since(first) < ASK_AGAIN_AFTER + 8 * handshake {
             true => Err(LinkError::NameContested(holder.clone())),
             false => Err(LinkError::SameName(holder.clone())),
@@ -67,7 +70,7 @@ impl ClusterTransport {
             // If two nodes have the same name, the one that has just started stops, and the one that serves clients
             // goes on.
             LinkError::SameName(holder)
-                if (dialled || self.life.name_contested.get().is_some()) && !self.is_ready() =>
+                if (dialled || self.life.name_contested.lock().is_some()) && !self.is_ready() =>
             {
                 self.fail_startup_on_name_clash(NameTaken { holder, address });
             }

@@ -34,8 +34,8 @@ pub(super) struct TransportLifecycle {
     was_synced: AtomicBool,
     /// Whether the node announces itself to others.
     speaks: AtomicBool,
-    /// When a peer first reported that another node has this name.
-    pub name_contested: OnceLock<Instant>,
+    /// Since when peers have kept reporting that another node has this name, and when they last did.
+    pub name_contested: Mutex<Option<(Instant, Instant)>>,
     /// Set if this node finds, before it is ready, that another live node has its name.
     name_taken: OnceLock<NameTaken>,
     /// When this node, alone in its site, began to wait for a WAN link.
