@@ -122,7 +122,10 @@ fn a_reboot_behind_a_satellite_is_no_conflict_of_names() {
 fn a_reboot_beside_a_suspended_peer_is_no_conflict_of_names() {
     if !run_if_isolated(|seed| {
         let network = NetworkProfile { nodes: 2, round_trip_ms: 80, ..NetworkProfile::default() };
-        let script = &mut Script::on_network(seed, 2, network, MINUTE);
+        // With TCP, the new start's kernel would reset the former link.
+        let script = &mut Script::configured_on(seed, 2, network, MINUTE, |config| {
+            config.cluster_transport = TransportChoice::Quic
+        });
         script.nodes.world.run(MINUTE);
         script.nodes.world.power_off(2);
         script.nodes.start(2);
@@ -130,8 +133,8 @@ fn a_reboot_beside_a_suspended_peer_is_no_conflict_of_names() {
         script.nodes.world.pause(1);
         script.nodes.world.run(6_500);
         script.nodes.world.resume(1);
+        script.awaits("the new start is ready", MINUTE, |it| it.nodes.is_ready(2));
         script.await_converged(MINUTE);
-        assert!(script.nodes.world.is_running(2));
     }) {
         run_seeds(1..=3);
     }
