@@ -28,7 +28,7 @@
 //!
 //! | module | what it has |
 //! |---|---|
-//! | [`config`] | [`Config`](config::Config), the settings of a node. `Config::default()` has those of the command `rumormq run` |
+//! | [`config`] | [`Config`](config::Config), the settings of a node. `Config::default()` has those of the command `rumormq run`, but no data directory: set `data_dir` to keep messages through a restart |
 //! | [`node`] | [`Node`](node::Node), which starts, publishes, subscribes and stops |
 //! | [`admin`] | [`NodeView`](admin::NodeView), which has the data of the HTTP API as values: members, routes, clients and metrics |
 //! | [`codec`] | Encodes and decodes packets of MQTT 3.1, 3.1.1 and 5.0. It needs no node |

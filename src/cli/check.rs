@@ -110,7 +110,9 @@ impl CheckArgs {
 
 /// Prints the settings that were given, or all, and then that a node can start with them.
 fn print_verdict(mut settings: Vec<SettingRow>, all: bool, warnings: usize) -> Result<(), CommandFailure> {
-    settings.retain(|row| all || row.from != DEFAULT_ORIGIN);
+    // The default directory follows from the other settings, so it is shown with them.
+    settings
+        .retain(|row| all || row.from != DEFAULT_ORIGIN || row.setting == "data_dir" && row.value.is_some());
     if !settings.is_empty() {
         let mut table = TextTable::new(&["SETTING", "VALUE", "FROM"]);
         for row in settings {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::flags::SettingFlags;
-use crate::config::{Resolution, Sources};
+use crate::config::{ConfigError, Origin, Resolution, Sources};
 
 /// Arguments of the subcommands that run or check a node.
 #[derive(Debug, Args)]
@@ -30,7 +30,20 @@ impl NodeConfigArgs {
 
     /// Resolves the configuration. Files are read each time, because they may have changed.
     pub(super) fn explain(&self) -> Resolution {
-        let environment = |name: &str| Some(std::env::var_os(name)?.to_string_lossy().into_owned());
-        Sources { flags: &self.flags.0, environment: &environment, file: self.config.as_deref() }.explain()
+        let sources =
+            Sources { flags: &self.flags.0, environment: &environment, file: self.config.as_deref() };
+        let mut resolution = sources.explain();
+        if resolution.config.data_dir.is_none() && !resolution.config.in_memory {
+            let reason = "the account has no home directory for the node's state: give --data-dir DIR, or --in-memory to keep nothing";
+            let origin = Origin::Default { key: "data_dir".to_owned() };
+            resolution.errors.push(ConfigError::Value { origin, reason: reason.to_owned() });
+        }
+        resolution
     }
+}
+
+/// Returns a variable of this process. If `HOME` is not set, it is the home directory of the account.
+pub(super) fn environment(name: &str) -> Option<String> {
+    let value = if name == "HOME" { std::env::home_dir()?.into() } else { std::env::var_os(name)? };
+    Some(value.to_string_lossy().into_owned())
 }

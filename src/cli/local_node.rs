@@ -10,13 +10,18 @@ use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
 use super::client::NodeApiEndpoint;
-use crate::config::{Config, Sources, unquoted};
+use super::given::environment;
+use crate::config::{Config, SETTINGS, Sources, unquoted};
 use crate::text_file::{self, TextFileKind};
 
 const HTTP_ADDRESS_FILE_NAME: &str = "http-address";
 
 /// The file with the HTTP address of a running node. It is removed when this is dropped.
-pub(super) struct HttpAddressFile(PathBuf);
+pub(super) struct HttpAddressFile {
+    path: PathBuf,
+    /// Holds a lock, by which commands tell the file from one that a crashed node has left.
+    locked: fs::File,
+}
 
 /// The flags that name a node.
 #[derive(Args)]
@@ -37,10 +42,17 @@ struct TargetNodeFlags {
 
 impl HttpAddressFile {
     pub fn write(dir: &Path, http: SocketAddr) -> io::Result<HttpAddressFile> {
-        let this = HttpAddressFile(dir.join(HTTP_ADDRESS_FILE_NAME));
-        let mut file =
-            OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&this.0)?;
-        file.write_all(format!("{http}\n").as_bytes()).map(|()| this)
+        let path = dir.join(HTTP_ADDRESS_FILE_NAME);
+        let locked = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&path)?;
+        let mut this = HttpAddressFile { path, locked };
+        this.locked.write_all(format!("{http}\n").as_bytes())?;
+        this.locked.lock().map(|()| this)
+    }
+
+    /// Returns the address of the node that runs with this directory, if one does.
+    pub fn read_if_running(dir: &Path) -> Option<String> {
+        let lock = fs::File::open(dir.join(HTTP_ADDRESS_FILE_NAME)).ok()?.try_lock_shared();
+        matches!(lock, Err(fs::TryLockError::WouldBlock)).then(|| HttpAddressFile::read(dir).ok())?
     }
 
     fn read(dir: &Path) -> Result<String, String> {
@@ -54,7 +66,7 @@ impl HttpAddressFile {
 impl Drop for HttpAddressFile {
     fn drop(&mut self) {
         // The next start replaces a file that stays.
-        let _ = fs::remove_file(&self.0);
+        let _ = fs::remove_file(&self.path);
     }
 }
 
@@ -71,6 +83,11 @@ impl TargetNodeFlags {
                 match read_env_var("RUMORMQ_HTTP") {
                     // That may be another node, which must not get this one's token.
                     Some(http) => (Some(http), None),
+                    None if ["RUMORMQ_DATA_DIR", Sources::FILE_VARIABLE].map(read_env_var)
+                        == [None, None] =>
+                    {
+                        (find_in_default_data_dir(&toml::Table::new()), None)
+                    }
                     None => (of_dir().or(http), token_file),
                 }
             }
@@ -96,8 +113,29 @@ fn read_http_address_and_token_path(path: &Path) -> Result<(Option<String>, Opti
     let file: toml::Table =
         text.parse().map_err(|_| format!("{name} is not valid TOML: `rumormq check` says why"))?;
     let listen = |key: &str| file.get("listen")?.get(key)?.as_str().filter(|it| !it.is_empty());
-    let running = file.get("data_dir").and_then(|dir| HttpAddressFile::read(dir.as_str()?.as_ref()).ok());
+    let running = match file.get("data_dir").and_then(toml::Value::as_str).filter(|it| !it.is_empty()) {
+        Some(dir) => HttpAddressFile::read(dir.as_ref()).ok(),
+        None => find_in_default_data_dir(&file),
+    };
     Ok((running.or(listen("http").map(str::to_owned)), listen("http_token_file").map(PathBuf::from)))
+}
+
+/// Returns the HTTP address of the node that runs in the default directory for the environment and this configuration file.
+fn find_in_default_data_dir(file: &toml::Table) -> Option<String> {
+    let mut config = Config::default();
+    for setting in SETTINGS.iter().filter(|it| ["node", "cluster", "mqtt", "in_memory"].contains(&it.name)) {
+        let in_file = || {
+            let value = file.get("listen").and_then(|it| it.get(setting.name));
+            match value.or_else(|| file.get(setting.name).filter(|it| !it.is_table()))? {
+                toml::Value::Boolean(value) => Some(value.to_string()),
+                value => value.as_str().filter(|it| !it.is_empty()).map(str::to_owned),
+            }
+        };
+        if let Some(text) = read_env_var(&setting.variable()).or_else(in_file) {
+            setting.set(&mut config, &text).ok()?;
+        }
+    }
+    HttpAddressFile::read_if_running(&config.default_data_dir(&environment).filter(|_| !config.in_memory)?)
 }
 
 /// Returns the address at which this machine reaches a listener.

@@ -18,6 +18,8 @@ pub(super) const FILE_CHANGE_CHECK_EVERY: Duration = Duration::from_secs(5);
 /// The settings that were read last.
 pub(super) struct LoadedSettings {
     pub config: Config,
+    /// Whether no source names the data directory.
+    pub has_default_data_dir: bool,
     secret_files: Vec<(&'static Setting, String)>,
     watch: FileWatch,
 }
@@ -41,8 +43,10 @@ impl LoadedSettings {
         let began = std::time::SystemTime::now();
         let resolution = given.explain();
         let secret_files = resolution.secret_files();
+        let has_default_data_dir = !resolution.given.contains_key("data_dir");
         let config = resolution.into_result()?;
-        let mut settings = LoadedSettings { config, secret_files, watch: FileWatch::default() };
+        let mut settings =
+            LoadedSettings { config, has_default_data_dir, secret_files, watch: FileWatch::default() };
         settings.watch.read = stamps(settings.paths());
         // A secret that has changed meanwhile may have been read before that.
         let began = began.duration_since(std::time::UNIX_EPOCH).unwrap_or_default();

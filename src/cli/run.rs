@@ -1,6 +1,7 @@
 //! `rumormq run`: runs a node until it gets a signal.
 
 use std::io::{self, Write};
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use tokio::runtime::{Builder, Runtime};
@@ -20,7 +21,7 @@ use crate::node::Node;
 pub(super) const AFTER_HELP: &str = "\
 Every setting has one name in three spellings: the flag --max-packet-size, the environment variable \
 RUMORMQ_MAX_PACKET_SIZE, and the key max_packet_size in its section of the TOML file. A flag overrides the environment, \
-which overrides the file. The sections are [listen], [tls], [access], [cluster], [limits] and [broker]; node, data_dir, \
+which overrides the file. The sections are [listen], [tls], [access], [cluster], [limits] and [broker]; node, data_dir, in_memory, \
 log_level and log_format come before the first section. The cluster's \
 secret is never a flag's value: it is in RUMORMQ_COOKIE, in the file that --cookie-file names, or in the data directory \
 of a node that was started with --new-cluster or --invite-file.";
@@ -43,6 +44,9 @@ impl RunArgs {
         let log = logging::init(&config.log_level, config.log_format);
         open_files::warn_if_too_few(files, config.limits.max_connections);
         self.given.warn_of_misspelled_env_vars();
+        if settings.has_default_data_dir {
+            config.data_dir.as_deref().inspect(|dir| warn_of_other_data_dirs(dir));
+        }
         runtime_with(None)?.block_on(async {
             tokio::select! {
                 served = self.serve(settings, &log) => served,
@@ -56,17 +60,20 @@ impl RunArgs {
         let mut hang_up = listen(SignalKind::hangup())?;
         let mut manager = ServiceManager::of_this_process();
         let more_time = manager.extend_timeout();
+        let mut address_file = None;
+        let mut leave_address = |http| {
+            let written = settings.config.data_dir.as_ref().map(|dir| HttpAddressFile::write(dir, http));
+            address_file = written.transpose().unwrap_or_else(|error| {
+                tracing::warn!(%error, "commands cannot find this node by its data directory: give them --http");
+                None
+            });
+        };
         let node = tokio::select! {
-            node = Node::start(settings.config.clone()) => node?,
+            node = Node::start_and_report_http(settings.config.clone(), &mut leave_address) => node?,
             // A node that still waits for its peers has no clients to disconnect.
             () = stop.wait() => return Ok(()),
         };
         drop(more_time);
-        let address_file =
-            settings.config.data_dir.as_ref().map(|dir| HttpAddressFile::write(dir, node.http_addr()));
-        if let Some(Err(error)) = &address_file {
-            tracing::warn!(%error, "commands cannot find this node by its data directory: give them --http");
-        }
         let mut requests = node.reload_requests();
         let mut ready = format!(
             "ready node={} mqtt={} cluster={} http={}",
@@ -118,6 +125,19 @@ impl RunArgs {
             node.stop().await
         }
         Ok(())
+    }
+}
+
+/// Warns if a default directory is new and others are beside it: a changed name or address may have led the node away from its data.
+fn warn_of_other_data_dirs(dir: &Path) {
+    let Some(Ok(entries)) = dir.parent().filter(|_| !dir.exists()).map(Path::read_dir) else { return };
+    let is_unused = |other: &PathBuf| other.is_dir() && HttpAddressFile::read_if_running(other).is_none();
+    let others = Vec::from_iter(entries.flatten().map(|entry| entry.path()).filter(is_unused));
+    if !others.is_empty() {
+        tracing::warn!(
+            ?others,
+            "the node begins a new data directory: if it has run with another --node or --cluster, give its former one with --data-dir"
+        );
     }
 }
 

@@ -61,7 +61,7 @@ impl Config {
         let reason = if !is_invited && !self.new_cluster {
             return None;
         } else if self.data_dir.is_none() {
-            "the node keeps its name and its cookie on disk: give --data-dir DIR"
+            "the node keeps its name and its cookie on disk: give --data-dir DIR, and not --in-memory"
         } else if is_invited && !self.cookies.is_empty() {
             "an invited node gets the cookie from its cluster: remove --cookie-file or RUMORMQ_COOKIE"
         } else if self.node.is_none() && self.cluster_tls_certificate_file.is_some() {

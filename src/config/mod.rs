@@ -25,6 +25,7 @@ mod not_toml;
 mod setting;
 mod settings;
 mod sources;
+mod state_home;
 mod table_edit;
 #[cfg(test)]
 mod tests;
@@ -100,6 +101,9 @@ pub use crate::team::{GuestAccess, RoleMapping};
 pub use crate::topic::TopicFilter;
 
 /// All settings of a node. Start from [`Config::default`] and change what you need.
+///
+/// A library does not choose a directory for its program. So set `data_dir`, for example to [`Config::default_data_dir`], or the
+/// node keeps nothing when it ends.
 #[derive(Clone, Debug)]
 pub struct Config {
     /// The node's name, as `NAME@HOST`. It must be unique in the cluster, and other nodes remember it. Other nodes connect to
@@ -122,8 +126,12 @@ pub struct Config {
 
     /// The directory where the node stores its state. The state is its sessions, retained and delayed messages, its last
     /// incarnation (start number), and the members that it has met, which then need not be listed in `join` again. The
-    /// directory is created if it does not exist. Each node needs its own. None: nothing is kept when the process ends.
+    /// directory is created if it does not exist. Each node needs its own. None: the command uses a directory in
+    /// `$STATE_DIRECTORY`, or else in `$XDG_STATE_HOME/rumormq`. A node inside another program then keeps nothing.
     pub data_dir: Option<PathBuf>,
+    /// Use no default for `data_dir`, and keep nothing on disk. When the process ends, its sessions, messages and users are lost,
+    /// unless another node has them.
+    pub in_memory: bool,
     /// When changes in `data_dir` are flushed to disk. This decides what a power failure loses. `always`: before clients get
     /// an acknowledgement, which costs each acknowledgement a write to the disk. `interval`: every 50 ms. `never`: when the
     /// operating system writes them.
@@ -498,6 +506,7 @@ impl Default for Config {
             invite_file: None,
             has_membership: false,
             data_dir: None,
+            in_memory: false,
             fsync: Fsync::default(),
             cluster: loopback(7883),
             mqtt: loopback(1883),
@@ -617,11 +626,11 @@ impl Default for Config {
 
 impl Config {
     /// Settings for a node `name@127.0.0.1` that can be reached from this machine only, on ports that the system
-    /// chooses. So tests and programs can run several nodes.
+    /// chooses. So tests and programs can run several nodes. The node keeps nothing on disk, unless you set `data_dir`.
     pub fn local(name: &str) -> Result<Config, InvalidNodeName> {
         let any = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
         let node = Some(NodeName::parse(&format!("{name}@{}", any.ip()))?);
-        Ok(Config { node, cluster: any, mqtt: any, http: any, ..Config::default() })
+        Ok(Config { node, cluster: any, mqtt: any, http: any, in_memory: true, ..Config::default() })
     }
 
     /// Returns the files for TLS on links, if links use it.

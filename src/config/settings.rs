@@ -53,7 +53,16 @@ pub const LARGEST_PACKET: u64 = (crate::cluster::wire::frame::MAX_BODY_LEN - (1 
 /// --print-default > examples/rumormq.toml`.
 pub const SETTINGS: &[Setting] = &[
     text(Top, "node", "NAME@HOST", "The node's name, unique in the cluster", |c| &mut c.node),
-    text(Top, "data_dir", "DIR", "The directory where the node keeps its state", |c| &mut c.data_dir),
+    text(
+        Top,
+        "data_dir",
+        "DIR",
+        "The directory where the node keeps its state; by default one in $STATE_DIRECTORY or ~/.local/state/rumormq",
+        |c| &mut c.data_dir,
+    ),
+    text(Top, "in_memory", "", "Keep nothing on disk, so that a restart loses what no other node has", |c| {
+        &mut c.in_memory
+    }),
     text(Top, "edge_token_file", "FILE", "The enrolment token that makes this node an edge of a hub", |c| {
         &mut c.edge_token
     }),

@@ -116,7 +116,10 @@ impl Sources<'_> {
             errors.push(error);
         }
         config.secret_files.extend(config.invite_file.clone());
-        let of_membership = config.apply_stored_membership(|name| given.contains_key(name)).err();
+        let of_data_dir = config
+            .choose_data_dir(|name| given.get(name).map(|(origin, _)| origin.clone()), self.environment)
+            .and_then(|()| config.apply_stored_membership(|name| given.contains_key(name)))
+            .err();
         let ConfigFile { lists, incomplete, errors: of_file, .. } = file;
         unreadable.extend(incomplete);
         // If the file could not be read, it may have the settings that would make the others valid.
@@ -126,7 +129,7 @@ impl Sources<'_> {
         let mut resolution = Resolution { config, given, lists, errors: of_file };
         resolution.errors.append(&mut errors);
         if is_readable {
-            let mistakes = of_membership.map_or_else(|| resolution.config.mistakes(), |it| vec![it]);
+            let mistakes = of_data_dir.map_or_else(|| resolution.config.mistakes(), |it| vec![it]);
             let follows = |error: &ConfigError| error.settings().iter().any(|name| unreadable.contains(name));
             let blamed = mistakes.into_iter().filter(|error| !follows(error));
             let blamed: Vec<ConfigError> = blamed.map(|error| resolution.add_value_source(error)).collect();

@@ -97,7 +97,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         "secret_sources" => ["file:/a,env:B", "env:C*", "none"],
         "line_rate" => ["1000", "2000", "3000"],
         "line_compression" => ["false", "false", "false"],
-        "new_cluster" | "announce_mqtt" | "trust_clock" => ["true", "true", "true"],
+        "new_cluster" | "in_memory" | "announce_mqtt" | "trust_clock" => ["true", "true", "true"],
         "copy_across_line" | "http_proxy_authenticates" => ["true", "true", "true"],
         "allow_anonymous" | "certificate_as_username" | "exclusive_subscriptions" => ["true", "true", "true"],
         "refuse_wide_subscriptions" | "deny_ignored_actions" | "sparkplug_aware" => ["true", "true", "true"],

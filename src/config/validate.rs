@@ -146,7 +146,7 @@ impl Config {
         if self.edge_token.is_some() && self.data_dir.is_none() {
             found.push(invalid_field_error(
                 "edge_token_file",
-                "an edge keeps its secret on disk: give --data-dir DIR".to_owned(),
+                "an edge keeps its secret on disk: give --data-dir DIR, and not --in-memory".to_owned(),
             ));
         }
         if self.has_generated_name || self.stores_name_and_cookie() && self.node.is_none() {

@@ -238,7 +238,16 @@ pub struct Node {
 impl Node {
     /// Starts a node. Returns when clients may connect: the node has the state of a reachable peer, or has waited
     /// `join_grace` for one. A new node with an invitation first waits until a member answers.
-    pub async fn start(mut config: Config) -> Result<Node, StartError> {
+    pub async fn start(config: Config) -> Result<Node, StartError> {
+        Node::start_and_report_http(config, &mut |_| ()).await
+    }
+
+    /// Like [`Node::start`]. Calls `report_http` with the address of the HTTP API as soon as that answers.
+    #[doc(hidden)]
+    pub async fn start_and_report_http(
+        mut config: Config,
+        report_http: &mut (dyn FnMut(SocketAddr) + Send),
+    ) -> Result<Node, StartError> {
         config.validate()?;
         preflight::check_sinks(&config)?;
         let enrolled = Box::pin(joining::enrol(&mut config)).await?;
@@ -261,11 +270,17 @@ impl Node {
         let cluster_addr = endpoint.address();
 
         let own = OwnAddresses::of(&config, &name, [cluster_addr, mqtt, http_addr]).await?;
-        if config.data_dir.is_none() {
-            tracing::info!(
+        match &config.data_dir {
+            Some(dir) => {
+                tracing::info!(path = %dir.display(), "the node keeps its state in this data directory")
+            }
+            None if config.in_memory => tracing::info!(
                 "this node keeps nothing on disk: it needs --join to find its cluster again, and sessions last only as long as \
-                 another node has a replica; --data-dir DIR keeps both"
-            );
+                 another node has a replica"
+            ),
+            None => tracing::warn!(
+                "this node keeps nothing on disk, so a restart loses acknowledged messages: set data_dir, or in_memory if that is intended"
+            ),
         }
         let start = StartIdentity::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
         let hosts = own_hosts(&name, config.advertise_http.as_ref());
@@ -378,6 +393,7 @@ impl Node {
         };
         view.serve_requests();
         let http_server = http.spawn(view.clone(), guard.clone());
+        report_http(http_addr);
         let mut tasks = vec![
             spawn(tick(broker.clone(), audit.clone())),
             spawn(serving),

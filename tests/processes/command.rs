@@ -67,6 +67,9 @@ fn command(arguments: &[&str]) -> Command {
     for (name, _) in std::env::vars().filter(|(name, _)| name.starts_with("RUMORMQ_")) {
         command.env_remove(name);
     }
+    // No command may use the state of the person who runs the tests.
+    command.env("STATE_DIRECTORY", concat!(env!("CARGO_TARGET_TMPDIR"), "/no-state"));
+    command.envs((arguments.first() == Some(&"run")).then_some(("RUMORMQ_IN_MEMORY", "true")));
     command
 }
 
@@ -487,7 +490,7 @@ fn check_lists_the_given_settings_and_ends_with_a_verdict() {
     let dir = TempDir::new("verdict");
     let acl = dir.file("acl", "topic deny ku\u{308}che/#\ntopic readwrite #\n");
     let (code, table, warning) = output(&["check", "--acl-file", &acl]);
-    let [_, given, verdict] = table.lines().collect::<Vec<_>>()[..] else { panic!("{table}") };
+    let [_, _data_dir, given, verdict] = table.lines().collect::<Vec<_>>()[..] else { panic!("{table}") };
     assert!(code == Some(0) && given.contains("acl_file"), "{table}");
     assert!(verdict.starts_with("The configuration is valid, with 1 warning."), "{table}");
     assert!(warning.contains("line 1 of the access rules has decomposed Unicode"), "{warning}");
@@ -523,7 +526,9 @@ fn the_default_configuration_is_printed_and_accepted() {
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/rumormq.toml");
     let (code, table, error) = output(&["check", "--config", example]);
     assert_eq!(code, Some(0), "{error}");
-    assert_eq!(table, "The configuration is valid. --all also lists the defaults.\n");
+    let [_, data_dir, verdict] = table.lines().collect::<Vec<_>>()[..] else { panic!("{table}") };
+    assert!(data_dir.contains("/no-state/cluster-7883") && data_dir.ends_with("default"), "{table}");
+    assert_eq!(verdict, "The configuration is valid. --all also lists the defaults.");
 }
 
 #[test]

@@ -226,7 +226,7 @@ pub fn name_of(node: HostId) -> NodeName {
 
 fn config_of(node: HostId) -> Config {
     let [cluster, mqtt, http] = [CLUSTER_PORT, MQTT_PORT, HTTP_PORT].map(|port| address_of(node, port));
-    Config { node: Some(name_of(node)), cluster, mqtt, http, ..Config::default() }
+    Config { node: Some(name_of(node)), cluster, mqtt, http, in_memory: true, ..Config::default() }
 }
 
 /// Does what the command `rumormq run` does.

@@ -95,7 +95,7 @@ impl InviteArgs {
             parse_api_response(&body)?;
         print(&invitation)?;
         print_to_stderr(&format!(
-            "invitation {id} lets {} join within {}, at {}\non a new machine: rumormq run --data-dir DIR --invite-file FILE",
+            "invitation {id} lets {} join within {}, at {}\non a new machine: rumormq run --invite-file FILE",
             format_node_count(nodes),
             Unit::Millis.show(seconds * 1000),
             addresses.join(", ")

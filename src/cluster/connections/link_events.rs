@@ -196,7 +196,7 @@ impl Cluster {
             Some(highest) if highest > me.incarnation => {
                 tracing::warn!(
                     highest = highest.0,
-                    "other nodes know a later start of this node: check its clock, or give it a --data-dir"
+                    "other nodes know a later start of this node: check its clock, or run it without --in-memory"
                 );
                 self.sets
                     .with_replication(now, |replication| replication.begin_incarnation_after(highest, now));

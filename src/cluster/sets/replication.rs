@@ -350,7 +350,7 @@ impl SetReplication {
                     peers.note_site_if_new(&incarnation_id.name, None);
                 }
                 let Some(index) = peers.index_of(&incarnation_id) else {
-                    tracing::warn!(replica = %incarnation_id, "too many replicas have routes, so those of this one are ignored: give nodes a --data-dir and fixed names, so that they return as the same replica");
+                    tracing::warn!(replica = %incarnation_id, "too many replicas have routes, so those of this one are ignored: give nodes data directories and fixed names, so that they return as the same replica");
                     return;
                 };
                 tracing::trace!(replica = %incarnation_id, added = change.added.len(), removed = change.removed.len(), "routes change");
@@ -428,7 +428,7 @@ impl SetReplication {
                     RestartReason::Outdone => tracing::warn!(
                         %node,
                         after = after.0,
-                        "other nodes know a later start of this node, so it begins a new incarnation: check its clock, or give it a --data-dir"
+                        "other nodes know a later start of this node, so it begins a new incarnation: check its clock, or run it without --in-memory"
                     ),
                     RestartReason::IncarnationReused => {
                         tracing::error!(%node, "this incarnation was used before, so a new one begins: check the clock, and make sure that the data directory is not a copy");

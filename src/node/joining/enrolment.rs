@@ -166,7 +166,7 @@ impl EnrolmentFiles {
         let stored =
             StoredMembership { node: request.node, cluster_name, invitation: id, seed: Some(welcome.seed) };
         self.save(stored, Some(cookies)).await?;
-        tracing::info!("this node has joined by invitation: later starts need only --data-dir");
+        tracing::info!("this node has joined by invitation: later starts do not need it");
         Ok(true)
     }
 

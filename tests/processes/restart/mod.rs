@@ -5,6 +5,7 @@
 mod backlogs;
 pub mod backup;
 mod crash_loop;
+mod default_directory;
 mod full_disk;
 mod interval;
 mod killed;

@@ -12,7 +12,7 @@ fn brokers_are_compared() {
     }
     let rumormq = env!("CARGO_BIN_EXE_rumormq");
     let other = format!(
-        "other={rumormq} run --mqtt 127.0.0.1:{{port}} --http 127.0.0.1:{{other}} --cluster 127.0.0.1:0"
+        "other={rumormq} run --in-memory --mqtt 127.0.0.1:{{port}} --http 127.0.0.1:{{other}} --cluster 127.0.0.1:0"
     );
     let compared = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/benches/compare"))
         .args(["--rumormq", rumormq, "--only", "rumormq", "--broker", &other])

@@ -48,6 +48,9 @@ class Node:
         command += [f"--{listener}={self.address(listener)}" for listener in LISTENERS]
         command += [f"--join={seed.address('cluster')}" for seed in self.seeds]
         command += [f"--data-dir={self.disk}"] if self.has_disk else []
+        if not self.has_disk:
+            # Earlier releases lack the flag, and ignore the variable.
+            options["env"] = {**options.get("env", os.environ), "RUMORMQ_IN_MEMORY": "true"}
         # Another thread may end while the node is still needed.
         if threading.current_thread() is threading.main_thread():
             options.setdefault("preexec_fn", end_with_parent)

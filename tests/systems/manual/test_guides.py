@@ -155,7 +155,7 @@ def home(case: Case, page: Page) -> None:
     case.prints("the logins of Zigbee2MQTT and Home Assistant work", machine, read, "on")
 
     plain = case.add_machine("192.168.1.11")
-    case.start(plain, page.quote("rumormq run --data-dir data --new-cluster"))
+    case.start(plain, page.quote("rumormq run --new-cluster"))
     case.run(plain, "rumormq users add alice")
     case.prints("a node runs without systemd", machine, f"mosquitto_pub -h 192.168.1.11 {ALICE} -t t -n")
 

@@ -240,6 +240,20 @@ impl Launch {
         self
     }
 
+    /// Returns whether the test has given the node a data directory, or a place for its default one.
+    fn names_place_for_state(&self) -> bool {
+        let in_file = |path: &str| {
+            Path::new(path).is_file()
+                && std::fs::read_to_string(path)
+                    .is_ok_and(|it| it.lines().any(|it| it.starts_with("data_dir")))
+        };
+        let in_flag =
+            |it: &String| it.starts_with("--data-dir=") || it.strip_prefix("--config=").is_some_and(in_file);
+        let variables = ["RUMORMQ_DATA_DIR", "STATE_DIRECTORY", "XDG_STATE_HOME"];
+        self.arguments.iter().any(in_flag)
+            || self.environment.iter().any(|(name, _)| variables.contains(&&**name))
+    }
+
     pub(super) fn to_command(&self) -> Command {
         let binary = &self.binary;
         let mut command = match &self.namespace {
@@ -260,6 +274,8 @@ impl Launch {
         for (name, _) in std::env::vars().filter(|(name, _)| name.starts_with("RUMORMQ_")) {
             command.env_remove(name);
         }
+        // Earlier releases lack the flag, and ignore the variable.
+        command.envs((!self.names_place_for_state()).then_some(("RUMORMQ_IN_MEMORY", "true")));
         command.envs(self.environment.iter().map(|(name, value)| (name, value)));
         command
     }
