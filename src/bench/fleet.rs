@@ -166,7 +166,10 @@ impl FleetBench {
         let clean_start = is_new && plan.version == ProtocolVersion::V500;
         for attempt in 1..BUSY_CONNECT_ATTEMPTS_MAX {
             match BenchConnection::open_session(plan, address, &id, true, clean_start).await {
-                Err(BenchClientError::Refused(_, ReasonCode::ServerBusy | ReasonCode::ServerUnavailable)) => {
+                Err(
+                    BenchClientError::Refused(_, ReasonCode::ServerBusy | ReasonCode::ServerUnavailable)
+                    | BenchClientError::Lost(_),
+                ) => {
                     tokio::time::sleep(attempt * Duration::from_millis(200)).await;
                 }
                 opened => return opened,

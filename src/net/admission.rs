@@ -20,7 +20,7 @@ use crate::machine::clock;
 
 /// Most handshakes of clients that run at a time, on all listeners.
 const CONCURRENT_HANDSHAKES_MAX: usize = 4096;
-/// Most clients that are being told that the node is full. Further ones are disconnected without an answer.
+/// Most connections to a full node whose CONNECT is read. Further ones are closed at once.
 const CONCURRENT_CONNECT_REFUSALS_MAX: usize = 256;
 /// Most sockets that are closed between two looks of the runtime at the others. A listener accepts one in that time.
 const SOCKET_CLOSES_PER_YIELD_MAX: usize = 8;
@@ -45,7 +45,7 @@ pub struct ConnectionAdmission {
     /// The connections that were accepted in the last second.
     accepted: Mutex<TokenBucket>,
     addresses: Arc<ConnectionsByAddress>,
-    /// For clients that are told that the node is full.
+    /// For connections to a full node whose CONNECT is read.
     refusals: Arc<Semaphore>,
     /// The turns for closing sockets.
     closes: Semaphore,

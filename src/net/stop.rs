@@ -27,6 +27,16 @@ pub(super) struct ConnectRefusal {
     pub max_packet_size: u32,
 }
 
+impl ConnectRefusal {
+    /// Returns whether the cause is a state of the node, so that the same CONNECT may succeed later or on another node.
+    pub fn is_passing(self) -> bool {
+        matches!(
+            self.reason,
+            ReasonCode::ServerBusy | ReasonCode::ServerUnavailable | ReasonCode::UseAnotherServer
+        )
+    }
+}
+
 impl ReadStopReason {
     /// Creates a refusal for a client of which only the version is known.
     pub fn refused(reason: ReasonCode, version: ProtocolVersion) -> ReadStopReason {

@@ -207,7 +207,8 @@ pub(super) fn reason_code(denial: ConnectDenial) -> ReasonCode {
         | ConnectDenial::Edge
         | ConnectDenial::Disabled => ReasonCode::NotAuthorized,
         ConnectDenial::Method => ReasonCode::BadAuthenticationMethod,
-        ConnectDenial::Busy | ConnectDenial::Connections => ReasonCode::QuotaExceeded,
+        ConnectDenial::Busy => ReasonCode::ServerBusy,
+        ConnectDenial::Connections => ReasonCode::QuotaExceeded,
         ConnectDenial::Token(fault) if fault.is_for_other_client_or_cluster() => ReasonCode::NotAuthorized,
         ConnectDenial::Token(_) | ConnectDenial::Service => ReasonCode::BadUserNameOrPassword,
         ConnectDenial::NoService | ConnectDenial::NoKeys | ConnectDenial::NoUsers => {

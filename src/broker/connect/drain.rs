@@ -67,30 +67,15 @@ impl ClientAdmission {
 
     /// Returns the Server Reference for a client and a reason code, if there is one. It is the one from the
     /// configuration, or while the node is drained, the address of another node. That address is for `plain` TCP, so
-    /// other clients do not get it.
+    /// other clients do not get it, and neither does a CONNECT that is refused, which has no `client`.
     pub fn server_reference(&self, reason: ReasonCode, client: Option<&str>, plain: bool) -> Option<String> {
         if !matches!(reason, ReasonCode::UseAnotherServer | ReasonCode::ServerMoved) {
             return None;
         }
         match &self.context.limits().capabilities.server_reference {
             Some(reference) => Some(reference.to_string()),
-            None => self.redirect_address(client).filter(|_| plain),
+            None => preferred_node(&self.drain.drain_targets.read(), client?)?.mqtt.clone().filter(|_| plain),
         }
-    }
-
-    /// Returns the address for plain TCP of the node that takes this client. If the client is not known yet, it is the
-    /// address of any of the nodes.
-    fn redirect_address(&self, client: Option<&str>) -> Option<String> {
-        let drain_targets = self.drain.drain_targets.read().clone();
-        let random;
-        let client = match client {
-            Some(client) => client,
-            None => {
-                random = getrandom::u64().unwrap_or_default().to_string();
-                &random
-            }
-        };
-        preferred_node(&drain_targets, client)?.mqtt.clone()
     }
 
     /// Returns whether the client is connected or offline, or its session has moved or ended.

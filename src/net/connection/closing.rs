@@ -16,7 +16,9 @@ use crate::broker::connection::{ClientConnection, PacketCloseReason};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{ConnectionEnding, DisconnectReason, Disconnected};
 use crate::codec;
-use crate::codec::packet::{ConnAck, Disconnect, Packet, Properties, PropertySet, ReasonCode};
+use crate::codec::packet::{
+    ConnAck, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode,
+};
 use crate::machine::clock;
 use crate::net::stop::{ConnectRefusal, ReadStopReason};
 use crate::net::transport::ClientTransport;
@@ -159,9 +161,15 @@ impl<T: ClientTransport> ConnectionTask<T> {
     }
 
     /// Refuses a CONNECT. The server reference is included if it fits.
+    ///
+    /// A node that cannot serve a client just now only closes the connection, as 3.1.4 of both versions allows. MQTT.js never
+    /// reconnects after a refusing CONNACK, whatever its reason code is.
     fn refuse(&self, refusal: ConnectRefusal, outbox: &mut Outbox) {
         let ConnectRefusal { reason, version, max_packet_size } = refusal;
-        let reference = self.server_reference(reason, None);
+        let reference = self.server_reference(reason, None).filter(|_| version == ProtocolVersion::V500);
+        if refusal.is_passing() && reference.is_none() && !self.transport.is_internal() {
+            return;
+        }
         for properties in [server_reference_properties(reference.as_deref()), Properties::NONE] {
             // [MQTT-3.2.2-6]
             let connack = Packet::ConnAck(ConnAck { session_present: false, reason, properties });

@@ -75,7 +75,7 @@ fn a_service_that_hangs_lies_or_answers_with_a_megabyte() {
         };
         let clients: Vec<Client> = (0..clients).map(start).collect();
         for mut client in clients {
-            client.gets_one_of(&["CONNACK 0x88", "CONNACK 0x97"]);
+            client.is_closed();
         }
     };
     endures(&node, 64, || {

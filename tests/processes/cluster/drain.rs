@@ -171,15 +171,9 @@ fn a_node_that_is_drained_accepts_no_clients() {
         (0..30).map(|number| subscriber(&leaving, &format!("c{number}"), &["t"], Q0)).collect();
     let address = http(&leaving);
     let command = std::thread::spawn(move || drain(&address, "20", "0"));
-    let mut refused = Client::start(leaving.mqtt_addr(), lasting("x", 100));
-    while !refused.frame().is_some_and(|frame| {
-        let Packet::ConnAck(connack) = frame.packet() else { panic!("not a CONNACK") };
-        let reference = nodes[0].mqtt_addr().to_string();
-        let is_refused = connack.reason as u8 == 0x9C;
-        assert!(!is_refused || connack.properties.server_reference == Some(reference.as_str()));
-        is_refused
-    }) {
-        refused = Client::start(leaving.mqtt_addr(), lasting("x", 100));
+    // A refusing CONNACK would be final for some libraries.
+    while let Some(frame) = Client::start(leaving.mqtt_addr(), lasting("x", 100)).frame() {
+        assert!(matches!(frame.packet(), Packet::ConnAck(connack) if !connack.reason.is_error()));
     }
     let began = Instant::now();
     for client in &mut clients {

@@ -108,7 +108,7 @@ fn the_last_answers_count_while_the_service_is_away() {
     publishes(3, "a", "0x10");
     publishes(4, "no", "0x87");
     publishes(5, "b", "0x87");
-    Client::start(node.mqtt_addr(), with_will("w", "a")).gets("CONNACK 0x88");
+    Client::start(node.mqtt_addr(), with_will("w", "a")).is_closed();
     service.answers(decide);
     publishes(6, "b", "0x10");
 }

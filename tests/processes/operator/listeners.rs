@@ -87,7 +87,7 @@ fn a_full_listener_refuses_clients_and_says_so() {
     let config = files.write("rumormq.toml", &small(1));
     let node = Launch::new("n1").flag("--config", &config).start();
     let mut first = gets(&node, "small", connect("first"), "CONNACK 0x00");
-    gets(&node, "small", connect("second"), "CONNACK 0x89");
+    Client::start(node.listener("small"), connect("second")).is_closed();
     let full = ["WARN", "there are as many connections as there may be", "listener=\"small\""];
     awaits("it is logged", PATIENCE, || node.has_logged(&full));
     let mut elsewhere = gets(&node, "mqtt", connect("second"), "CONNACK 0x00");

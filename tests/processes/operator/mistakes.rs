@@ -609,7 +609,7 @@ fn more_devices_than_open_files() {
     let mut devices = Vec::from_iter(
         (0..768).map(|number| Client::connect(node.mqtt_addr(), lasting(&format!("d{number}"), 3600))),
     );
-    Client::start(node.mqtt_addr(), lasting("late", 3600)).gets("CONNACK 0x89");
+    Client::start(node.mqtt_addr(), lasting("late", 3600)).is_closed();
     let _silent = Vec::from_iter((769..1100).map(|_| tcp(node.mqtt_addr())));
     let _strangers = Vec::from_iter((0..300).map(|_| tcp(node.cluster_addr())));
     warns(&node, &["client refused: the node needs its remaining files", "LimitNOFILE="]);

@@ -120,7 +120,7 @@ fn limits_are_for_clients_that_connect_from_now_on() {
     let mut present = gets(&node, lasting("present", 0), "CONNACK 0x00");
     present.sends(Packet::Subscribe(subscribe(1, &[("a", options(Q0)), ("b", options(Q0))])));
     present.gets("SUBACK 1 0x00 0x97");
-    gets(&node, lasting("third", 0), "CONNACK 0x89");
+    Client::start(node.mqtt_addr(), lasting("third", 0)).is_closed();
     present.sends(Packet::Publish(publish(2, Q1, "t", &large)));
     present.gets("DISCONNECT 0x95");
     for words in [

@@ -93,7 +93,7 @@ fn each_service_gets_its_own_credential_and_no_other_server_does() {
     reload(&node);
     let elsewhere = other.url.clone();
     auth.answers(move |_| redirect(307, &elsewhere));
-    Client::start(node.mqtt_addr(), alice()).gets("CONNACK 0x88");
+    Client::start(node.mqtt_addr(), alice()).is_closed();
     node.logs(&["it redirects to another server"]);
     assert!(auth.last_head().contains("sesame-3") && other.last_head().is_empty());
     assert!(!node.log().contains("sesame"));

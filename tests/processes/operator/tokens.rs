@@ -101,7 +101,7 @@ fn nobody_is_banned_while_the_keys_are_away() {
     let token = token("1");
     for _ in 0..5 {
         let connect = Connect { username: Some("any"), password: Some(token.as_bytes()), ..connect("c") };
-        Client::start(node.mqtt_addr(), connect).gets("CONNACK 0x88");
+        Client::start(node.mqtt_addr(), connect).is_closed();
     }
     assert_eq!(node.metric("auth_total", &["result=\"no_keys\""]), 5.0);
     service.answers(|_| keys("1"));

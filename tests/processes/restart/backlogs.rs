@@ -87,7 +87,7 @@ fn max_memory_lets_in_the_consumer_of_a_backlog() {
     node.wait();
     node.restart_with(|launch| launch.flag("--max-memory", "8MiB"));
     awaits("the node is not ready", PATIENCE, || node.call("GET", "/readyz", "").0 == 503);
-    Client::start(node.mqtt_addr(), connect("other")).gets("CONNACK 0x89");
+    Client::start(node.mqtt_addr(), connect("other")).is_closed();
     gets_all(&node);
 }
 

@@ -349,14 +349,13 @@ fn an_authentication_method_is_refused() {
 
 /// The limit counts sockets, including those without a CONNECT.
 #[test]
-fn a_full_broker_says_so() {
+fn a_full_broker_closes_without_connack() {
     let node = Node::with(Limits { max_connections: 2, ..Limits::default() });
     let first = node.connect("a");
     let mut silent = Client::open(node.address, V500);
     silent.sends_bytes(b"\x10");
     for version in [V500, V311] {
         let mut refused = node.start_connect(Connect { version, ..connect("b") });
-        refused.gets(if version == V500 { "CONNACK 0x89" } else { "CONNACK 0x88" });
         refused.is_closed();
     }
     assert_eq!(node.broker.context.metrics.connects.with_label_values(&["full"]).get(), 2);

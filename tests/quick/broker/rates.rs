@@ -74,7 +74,7 @@ fn an_overloaded_node_refuses_new_clients_and_serves_the_others() {
     let node = node(RateLimits { max_memory: 1000, ..RateLimits::default() });
     let mut present = node.connect("present");
     node.broker.intake.note_load(ProcessLoadSample { memory: 2000, ..ProcessLoadSample::default() });
-    node.start_connect(connect("new")).gets("CONNACK 0x89");
+    node.start_connect(connect("new")).is_closed();
     present.waits();
     assert_eq!(reached(&node, "max_memory"), 1);
     node.broker.intake.note_load(ProcessLoadSample { memory: 900, ..ProcessLoadSample::default() });
