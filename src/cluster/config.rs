@@ -31,6 +31,8 @@ pub struct ClusterConfig {
     pub addressing: OwnAddressSettings,
     /// The members to contact first, each `HOST:PORT`.
     pub seeds: Vec<String>,
+    /// Whether the node has never had the state of the cluster to which its seeds lead, and serves no clients without it.
+    pub awaits_cluster: bool,
     /// The members that this node knew before it was restarted.
     pub remembered: StoredMembers,
     /// Whether this node has no data directory.
@@ -53,7 +55,7 @@ pub struct ClusterConfig {
     pub gossip_interval: Duration,
     /// The threshold of the failure detector.
     pub phi: f64,
-    /// How long to wait for a seed before the node serves clients alone.
+    /// How long a node that has its cluster's state waits for a peer before it serves clients alone.
     pub join_grace: Duration,
     /// Longest time that a publish waits for a live node that is silent.
     pub puback_timeout: Duration,

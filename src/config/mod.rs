@@ -353,10 +353,10 @@ pub struct Config {
     /// pings and digests, and sends more messages through other nodes. A higher value costs each node a link for every other
     /// node. It must be the same on all nodes.
     pub full_mesh_up_to: usize,
-    /// Longest time that a starting node waits for its first synchronisation with a peer before it accepts clients. If it is
-    /// too short, clients connect to a node that knows no routes yet. If it is too long, the first node of a cluster starts
-    /// late, because its seeds do not answer. The timer restarts while the routes or replicas of a large fleet are still
-    /// arriving.
+    /// Longest time that a restarted node waits for its first synchronisation with a peer before it accepts clients. If it is
+    /// too short, clients connect to a node that knows no routes yet. If it is too long, the first node after an outage starts
+    /// late. The timer restarts while the routes or replicas of a large fleet are still arriving. A node that has never had its
+    /// cluster's state goes on waiting after this time, and warns.
     pub join_grace: Duration,
     /// Longest time that a SUBACK waits until all live peers have the route. A shorter time answers sooner, but
     /// sometimes before the route is everywhere, which is counted. A longer one delays subscribers if a peer is stuck.

@@ -39,6 +39,15 @@ impl Listener {
         self.listener.address()
     }
 
+    /// Accepts connections and closes them at once, as long as `holds` is true before each.
+    pub async fn close_connections_while(&self, holds: &(dyn Fn() -> bool + Sync)) {
+        while holds() {
+            if self.listener.accept().await.is_err() {
+                tokio::time::sleep(ACCEPT_ERROR_PAUSE).await;
+            }
+        }
+    }
+
     /// Accepts connections until the task is dropped. Each connection has its own task.
     pub async fn run(self, admission: Arc<ConnectionAdmission>) {
         loop {

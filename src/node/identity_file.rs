@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use prometheus::{IntCounter, Registry};
@@ -75,6 +76,7 @@ impl StartIdentity {
         let founded_ms = former.as_ref().and_then(|former| former.founded_ms);
         let is_last = former.as_ref().is_some_and(|former| former.is_last);
         let mut last_run = former.as_ref().map(|it| it.last_run.clone()).unwrap_or_default();
+        let has_cluster_state = former.as_ref().and_then(|former| former.has_cluster_state);
         let is_new = former.is_none();
         let (last, members) = former.map(|former| (former.incarnation.0, former.members)).unwrap_or_default();
         if last_run.time_ms == 0 {
@@ -103,7 +105,16 @@ impl StartIdentity {
                 "the clock is behind this node's last start, so the node does not go by it: check the clock (NTP); if it is right, start once with --trust-clock"
             );
         }
-        StoredIdentity { node, incarnation, members, founded_ms, is_last, has_left: false, last_run }
+        StoredIdentity {
+            node,
+            incarnation,
+            members,
+            founded_ms,
+            is_last,
+            has_left: false,
+            has_cluster_state,
+            last_run,
+        }
     }
 }
 
@@ -137,6 +148,7 @@ pub(super) struct IdentityWriter {
     /// Ends the task with the data to write last.
     stop: oneshot::Sender<FinalIdentityWrite>,
     task: JoinHandle<()>,
+    lacks_stored_state: Arc<AtomicBool>,
 }
 
 impl IdentityWriter {
@@ -149,7 +161,9 @@ impl IdentityWriter {
         config: &Config,
     ) -> IdentityWriter {
         let (stop, stopping) = oneshot::channel();
+        let lacks_stored_state = Arc::new(AtomicBool::new(cluster.transport.started_without_state()));
         let book = IdentityWriterState {
+            lacks_stored_state: lacks_stored_state.clone(),
             dir,
             broker,
             cluster,
@@ -160,7 +174,27 @@ impl IdentityWriter {
             is_founder: config.new_cluster,
             unsynced_on: crate::machine::boot_id().filter(|_| config.fsync != Fsync::Always),
         };
-        IdentityWriter { stop, task: spawn(book.write_until_stopped(stopping)) }
+        IdentityWriter { stop, task: spawn(book.write_until_stopped(stopping)), lacks_stored_state }
+    }
+
+    /// Returns a future that waits until the state that the node has now is stored, and then records that in the file. From then on, the
+    /// node may start alone. Call this when the node has the state of its cluster.
+    pub(super) fn record_cluster_state(
+        &self,
+        broker: Arc<Broker>,
+        cluster: Arc<Cluster>,
+    ) -> impl Future<Output = ()> + use<> {
+        let lacks_stored_state = self.lacks_stored_state.clone();
+        async move {
+            while lacks_stored_state.load(Ordering::Acquire) {
+                if broker.storage.stored(IDENTITY_CHANGE_CHECK_EVERY).await {
+                    lacks_stored_state.store(false, Ordering::Release);
+                    cluster.transport.note_identity_file_outdated();
+                } else {
+                    tokio::time::sleep(IDENTITY_CHANGE_CHECK_EVERY).await;
+                }
+            }
+        }
     }
 
     /// Writes the data of a node that stops, and ends the task.
@@ -199,6 +233,8 @@ struct IdentityWriterState {
     unsynced_on: Option<String>,
     /// Whether the node runs with `new_cluster`.
     is_founder: bool,
+    /// Whether the node has started without its cluster's state, and has not stored that state yet.
+    lacks_stored_state: Arc<AtomicBool>,
     errors: IntCounter,
 }
 
@@ -206,22 +242,16 @@ impl IdentityWriterState {
     /// Runs the task. If its [`IdentityWriter`] is dropped, it ends without writing, like a crash.
     async fn write_until_stopped(mut self, mut stopping: oneshot::Receiver<FinalIdentityWrite>) {
         loop {
-            tokio::select! {
-                            () = wakeups::sleep_to_aligned_tick(IDENTITY_CHANGE_CHECK_EVERY) => {}
-                            () = self.cluster.transport.wait_identity_file_outdated() => {}
-                            asked = &mut stopping => {
-                                if let Ok(last) = asked {
-                                    let mut present = self.current_identity();
-                                    present.last_run.is_running = false;
-                                    if last == FinalIdentityWrite::Incarnation {
-                                        present.has_left = self.is_founder && !present.members.peers.is_empty();
-            (present.members, present.founded_ms, present.is_last) = (StoredMembers::default(), None, false);
-                                    }
-                                    self.write(present).await;
-                                }
-                                return;
-                            }
-                        }
+            let asked = tokio::select! {
+                () = wakeups::sleep_to_aligned_tick(IDENTITY_CHANGE_CHECK_EVERY) => None,
+                () = self.cluster.transport.wait_identity_file_outdated() => None,
+                asked = &mut stopping => Some(asked),
+            };
+            match asked {
+                Some(Ok(last)) => return self.write_last(last).await,
+                Some(Err(_)) => return,
+                None => {}
+            }
             let present = self.current_identity();
             if present.incarnation != self.written.incarnation
                 || has_identity_changed(&self.written, &present)
@@ -234,6 +264,17 @@ impl IdentityWriterState {
         }
     }
 
+    async fn write_last(&mut self, last: FinalIdentityWrite) {
+        let mut present = self.current_identity();
+        present.last_run.is_running = false;
+        if last == FinalIdentityWrite::Incarnation {
+            present.has_left = self.is_founder && !present.members.peers.is_empty();
+            (present.members, present.founded_ms) = (StoredMembers::default(), None);
+            (present.is_last, present.has_cluster_state) = (false, None);
+        }
+        self.write(present).await;
+    }
+
     fn is_in_use(&self) -> bool {
         !self.syncs_while_unused || self.broker.storage.gate.is_in_use()
     }
@@ -241,11 +282,17 @@ impl IdentityWriterState {
     fn current_identity(&self) -> StoredIdentity {
         let (me, replicas) = (self.cluster.context.me(), &self.cluster.replicas);
         let has_replica = replicas.replica_holder_of(&me).is_some() && !replicas.is_keeper_in_other_site();
+        let peers = self.cluster.transport.known_peers();
+        let has_cluster_state = match self.lacks_stored_state.load(Ordering::Acquire) {
+            true => Some(false),
+            false => (!peers.is_empty() || self.written.has_cluster_state == Some(true)).then_some(true),
+        };
         StoredIdentity {
+            has_cluster_state,
             node: me.name,
             incarnation: me.incarnation,
             members: StoredMembers {
-                peers: self.cluster.transport.known_peers(),
+                peers,
                 departed: self.cluster.sets.departed(),
                 ..self.cluster.context.roster().to_stored()
             },
@@ -309,6 +356,7 @@ fn has_identity_changed(written: &StoredIdentity, present: &StoredIdentity) -> b
     };
     members(written) != members(present)
         || written.founded_ms != present.founded_ms
+        || written.has_cluster_state != present.has_cluster_state
         || without_times(written) != without_times(present)
         || written.last_run.time_ms.abs_diff(present.last_run.time_ms) + IDENTITY_WRITE_MARGIN_MS
             > written.last_run.unwritten_ms

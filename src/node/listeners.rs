@@ -1,10 +1,15 @@
 //! The listeners for clients, with their certificates and limits.
 
 use std::collections::HashMap;
+use std::convert::Infallible;
 use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
 
 use super::StartError;
 use crate::broker::Limits;
+use crate::cluster::Cluster;
 use crate::config::{ClientListener, Config, ListenerProtocol};
 use crate::net::tls::{ListenerTlsFileError, ReloadableTlsConfig, TlsConfig};
 use crate::net::{AllowedWebOrigins, Listener, ListenerTransportProtocol};
@@ -121,6 +126,19 @@ pub(super) fn bind(
         })
     };
     config.listeners_with_settings().into_iter().map(bind).collect()
+}
+
+/// Closes the connections of clients while the node still waits for its cluster after `join_grace`. They then try another node,
+/// instead of waiting in the queue of a socket.
+pub(super) async fn turn_clients_away(
+    listeners: &[(&'static str, Listener)],
+    cluster: &Cluster,
+    join_grace: Duration,
+) -> Infallible {
+    tokio::time::sleep(join_grace).await;
+    let is_waiting = || cluster.transport.awaits_cluster();
+    join_all(listeners.iter().map(|(_, listener)| listener.close_connections_while(&is_waiting))).await;
+    std::future::pending().await
 }
 
 /// Returns the limits of the listeners that may have their own.

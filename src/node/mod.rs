@@ -237,7 +237,7 @@ pub struct Node {
 
 impl Node {
     /// Starts a node. Returns when clients may connect: the node has the state of a reachable peer, or has waited
-    /// `join_grace` for one. A new node with an invitation first waits until a member answers.
+    /// `join_grace` for one. A new node with `join` or an invitation waits without a limit until it has its cluster's state.
     pub async fn start(config: Config) -> Result<Node, StartError> {
         Node::start_and_report_http(config, &mut |_| ()).await
     }
@@ -282,7 +282,7 @@ impl Node {
                 "this node keeps nothing on disk, so a restart loses acknowledged messages: set data_dir, or in_memory if that is intended"
             ),
         }
-        let start = StartIdentity::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
+        let mut start = StartIdentity::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
         let hosts = own_hosts(&name, config.advertise_http.as_ref());
         let name = start.identity.node.clone();
         let authentication = AuthenticationServices::start(&config);
@@ -292,7 +292,14 @@ impl Node {
             AccessControl::new(authentication.access(&config)),
         ));
         broker.context.replace_listener_limits(listeners::limits(&config));
+        let has_seeds = enrolled.seed.is_some() || !config.join.is_empty() && !config.new_cluster;
+        let awaits_cluster = has_seeds && !start.identity.has_met_cluster();
+        if awaits_cluster && start.identity.has_run_only_alone() {
+            // Its time alone makes it no older cluster, to which the members would report their publishes as lost.
+            start.identity.founded_ms = None;
+        }
         let mut settings = cluster_config(&config, &start.identity, own, broker.context.blocks.clone())?;
+        settings.awaits_cluster = awaits_cluster;
         settings.seeds.extend(enrolled.seed.filter(|seed| !settings.seeds.contains(seed)));
         if let Some(cookies) = &enrolled.cookies {
             settings.keys = Some(cookies.keys(&config.cluster_name)?);
@@ -421,7 +428,16 @@ impl Node {
                 &configuration.in_force().config,
             )
         });
-        cluster.transport.ready(|| cluster.sets.initial_sync_progress()).await?;
+        tokio::select! {
+            biased;
+            ready = cluster.transport.ready(|| cluster.sets.initial_sync_progress()) => ready?,
+            never = listeners::turn_clients_away(&clients, &cluster, config.join_grace) => match never {},
+        }
+        tasks.extend(
+            identity_writer
+                .as_ref()
+                .map(|it| spawn(it.record_cluster_state(broker.clone(), cluster.clone()))),
+        );
         configuration.catch_up().await;
         cluster.replicas.await_recovery_and_replicas().await;
         cluster.set_time_from_readings();
@@ -819,6 +835,7 @@ fn cluster_config(
         advertise_socket: own.socket,
         addressing: own.addressing,
         seeds: config.join.iter().map(ToString::to_string).collect(),
+        awaits_cluster: false,
         remembered: start.members.clone(),
         is_diskless: config.data_dir.is_none(),
         last_run: crate::store::LastIncarnationState {

@@ -473,6 +473,9 @@ impl NodeView for NodeApiBackend {
         if let Some(reason) = self.departure.reason() {
             return Readiness::NotReady(reason.to_owned());
         }
+        if let Some(why) = self.cluster.transport.why_cluster_is_awaited() {
+            return Readiness::NotReady(why);
+        }
         if !self.ready.load(Ordering::Acquire) {
             return Readiness::NotReady("the first synchronisation with a peer is not done".to_owned());
         }

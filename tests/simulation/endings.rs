@@ -234,7 +234,7 @@ fn a_node_that_joins_late_announces_what_it_has_taken_before() {
         script.separate(&[1], &[2], true);
         script.nodes.world.power_off(2);
         script.nodes.world.disk(2).restore(Contents::new());
-        script.start(2);
+        script.start_apart(&[2]);
         publish(script, 2, "a", 0..10);
         script.separate(&[1], &[2], false);
         script.awaits("it is announced", 12 * SOON, |script| lost(script, "unjoined") == 10);
@@ -252,8 +252,8 @@ fn empty_nodes_that_have_met_only_each_other_announce_what_they_have_taken_also_
             script.nodes.world.power_off(node);
             script.nodes.world.disk(node).restore(Contents::new());
         }
-        script.start(2);
-        script.start(3);
+        script.start_apart(&[2, 3]);
+        script.nodes.world.run(3 * SOON);
         publish(script, 2, "a", 0..10);
         publish(script, 3, "a", 10..15);
         kill(script, &[3]);
@@ -328,8 +328,7 @@ fn a_node_that_is_emptied_again_outside_its_cluster_still_announces_what_it_had_
         leave_session(script, 1, "office", "a");
         script.separate(&[1], &[2, 3], true);
         [2, 3].into_iter().for_each(|node| empty(script, node));
-        script.start(2);
-        script.start(3);
+        script.start_apart(&[2, 3]);
         publish(script, 3, "a", 0..5);
         empty(script, 3);
         script.start(3);
@@ -543,7 +542,7 @@ fn a_session_of_an_earlier_start_gets_all_that_follows_the_announcement_of_a_lat
             script.nodes.world.power_off(node);
             script.nodes.world.disk(node).restore(Contents::new());
         }
-        emptied.into_iter().for_each(|node| script.start(node));
+        script.start_apart(&emptied);
         let publisher = script.client(1, "p");
         script.nodes.world.run(SOON);
         script.separate(&[keeper], &emptied, false);

@@ -42,6 +42,7 @@ struct Process {
     view: Mutex<Option<Arc<dyn NodeView>>>,
     cluster: Mutex<Weak<Cluster>>,
     terminate: Notify,
+    seeds: Vec<HostId>,
 }
 
 impl Nodes {
@@ -63,12 +64,20 @@ impl Nodes {
 
     /// Starts a node, which joins all other members.
     pub fn start(&mut self, node: HostId) {
-        let others = self
-            .members
-            .keys()
-            .filter(|other| **other != node && (!self.joins_neighbour || **other + 1 == node));
+        let mut seeds = self.members();
+        seeds.retain(|other| *other != node && (!self.joins_neighbour || *other + 1 == node));
+        self.start_with_seeds(node, &seeds);
+    }
+
+    /// Returns whether a node was told to join one that is no member any more.
+    pub fn has_former_member_as_seed(&self, node: HostId) -> bool {
+        self.members[&node].seeds.iter().any(|seed| !self.members.contains_key(seed))
+    }
+
+    /// Starts a node, which joins these nodes.
+    pub fn start_with_seeds(&mut self, node: HostId, seeds: &[HostId]) {
         let mut config = Config {
-            join: others.map(|other| address_of(*other, CLUSTER_PORT).into()).collect(),
+            join: seeds.iter().map(|other| address_of(*other, CLUSTER_PORT).into()).collect(),
             data_dir: self.have_disks.then(|| "/data".into()),
             ..config_of(node)
         };
@@ -89,7 +98,7 @@ impl Nodes {
         }
         (self.configure)(&mut config);
         self.features.iter().for_each(|feature| feature.configure(&mut config, self.layout.is_some()));
-        let process = Arc::new(Process::default());
+        let process = Arc::new(Process { seeds: seeds.to_vec(), ..Process::default() });
         self.members.insert(node, process.clone());
         self.world.network().nodes.insert(node);
         self.world.start(node, run(config, process));

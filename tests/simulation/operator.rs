@@ -591,6 +591,15 @@ impl Operator {
             self.repair(fault, node);
             self.open.entry(node).and_modify(|open| open.is_mended = true);
         }
+        // An empty node waits for all its seeds if no other node has the cluster's state. So the operator corrects its list.
+        if self.nodes.members().contains(&node)
+            && !self.nodes.is_ready(node)
+            && self.nodes.has_former_member_as_seed(node)
+            && now > mend_at + PATIENCE / 10
+        {
+            self.nodes.world.kill(node);
+            self.nodes.start(node);
+        }
         if !self.nodes.members().contains(&node) || self.nodes.is_ready(node) {
             self.open.remove(&node);
             if matches!(fault, Fault::WrongStart(_)) {

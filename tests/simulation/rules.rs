@@ -59,8 +59,10 @@ fn a_copy_of_an_empty_start_ends_no_session() {
         let script = &mut Script::new(seed, 2, |_| {});
         leave_session(script, "c");
         let disk = script.nodes.world.disk(1).snapshot();
-        script.nodes.world.kill(1);
-        restart_with(script, 2, Contents::new());
+        (1..=2).for_each(|node| script.nodes.world.kill(node));
+        script.nodes.world.disk(2).restore(Contents::new());
+        script.start_apart(&[2]);
+        script.nodes.world.run(1000);
         restart_with(script, 1, Contents::new());
         leave_session(script, "other");
         restart_with(script, 1, disk);

@@ -133,6 +133,14 @@ impl Script {
         self.awaits("a node is ready", 3 * SOON, |script| script.nodes.is_ready(node));
     }
 
+    /// Starts nodes in turn, each with only the earlier ones as seeds. So empty nodes serve clients apart from their cluster.
+    pub fn start_apart(&mut self, nodes: &[HostId]) {
+        for (at, &node) in nodes.iter().enumerate() {
+            self.nodes.start_with_seeds(node, &nodes[..at]);
+            self.awaits("a node is ready", 3 * SOON, |script| script.nodes.is_ready(node));
+        }
+    }
+
     #[track_caller]
     pub fn awaits(&mut self, what: &str, limit: Millis, mut holds: impl FnMut(&mut Script) -> bool) {
         let end = self.nodes.world.now() + limit;

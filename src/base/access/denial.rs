@@ -39,13 +39,11 @@ pub enum ConnectDenial {
     Disabled,
     /// The client's user has all the connections that it may have.
     Connections,
-    /// The client may be a user of the cluster, and the node does not have these yet.
-    NoUsers,
 }
 
 impl ConnectDenial {
     /// All reasons, with one example of those that concern tokens.
-    pub const ALL: [ConnectDenial; 15] = [
+    pub const ALL: [ConnectDenial; 14] = [
         ConnectDenial::WrongPassword,
         ConnectDenial::Anonymous,
         ConnectDenial::Method,
@@ -60,7 +58,6 @@ impl ConnectDenial {
         ConnectDenial::Edge,
         ConnectDenial::Disabled,
         ConnectDenial::Connections,
-        ConnectDenial::NoUsers,
     ];
 
     /// Returns the value of the metrics' `result` label.
@@ -75,7 +72,6 @@ impl ConnectDenial {
             ConnectDenial::Service => "refused_by_service",
             ConnectDenial::NoService => "no_service",
             ConnectDenial::NoKeys => "no_keys",
-            ConnectDenial::NoUsers => "no_users",
             ConnectDenial::Banned => "banned",
             ConnectDenial::Mountpoint => "no_mountpoint",
             ConnectDenial::Edge => "no_edge",
@@ -112,7 +108,6 @@ impl ConnectDenial {
             ConnectDenial::Edge => 11,
             ConnectDenial::Disabled => 12,
             ConnectDenial::Connections => 13,
-            ConnectDenial::NoUsers => 14,
         }
     }
 
@@ -133,7 +128,6 @@ impl ConnectDenial {
             ConnectDenial::Token(fault) => fault.advice(),
             ConnectDenial::Service => "ask whoever runs the service at auth_url",
             ConnectDenial::NoService => "check the service at auth_url",
-            ConnectDenial::NoUsers => "have it try again, and see `rumormq status`",
             ConnectDenial::NoKeys => "have it try again, and check the service at jwt_key_url",
             ConnectDenial::Banned => "`rumormq bans` says why, and `rumormq unban` lets it in",
             ConnectDenial::Disabled => "`rumormq users enable` lets it in",
@@ -160,7 +154,6 @@ impl fmt::Display for ConnectDenial {
             ConnectDenial::Service => "the authentication service refuses it",
             ConnectDenial::NoService => "the authentication service does not answer",
             ConnectDenial::NoKeys => "the keys for its JWT have not been fetched",
-            ConnectDenial::NoUsers => "the node does not have the users of its cluster yet",
             ConnectDenial::Banned => "it is banned",
             ConnectDenial::Disabled => "its user is disabled",
             ConnectDenial::Connections => "its user has all the connections that it may have",

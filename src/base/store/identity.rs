@@ -34,6 +34,9 @@ pub struct StoredIdentity {
     /// Whether the node has left a cluster that has other members, while it ran with `new_cluster`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_left: bool,
+    /// Whether it has had the state of a cluster with other members. `None`: that follows from `members` and `is_last`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub has_cluster_state: Option<bool>,
     /// The state of its last start.
     #[serde(default, skip_serializing_if = "LastIncarnationState::is_unknown")]
     pub last_run: LastIncarnationState,
@@ -144,6 +147,16 @@ pub(super) enum IdentityDecodeError {
 }
 
 impl StoredIdentity {
+    /// Returns whether the node has ever had the state of a cluster with other members.
+    pub fn has_met_cluster(&self) -> bool {
+        self.has_cluster_state.unwrap_or(!self.members.peers.is_empty() || self.is_last)
+    }
+
+    /// Returns whether the node has never met another node.
+    pub fn has_run_only_alone(&self) -> bool {
+        !self.has_met_cluster() && self.members.peers.is_empty()
+    }
+
     pub(super) fn encode(&self) -> Vec<u8> {
         let body = serde_json::to_string_pretty(self).expect("names and numbers can be written") + "\n";
         let checksum = checksum(body.as_bytes());

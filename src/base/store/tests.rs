@@ -51,6 +51,7 @@ fn identity(incarnation: u64) -> StoredIdentity {
         founded_ms: Some(0),
         is_last: false,
         has_left: false,
+        has_cluster_state: None,
         last_run: Default::default(),
     }
 }

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 use std::net::SocketAddr;
-use std::sync::atomic::Ordering;
 
 use super::ClientAccessControl;
 use super::refused::ConnectRefused;
@@ -124,11 +123,6 @@ impl ClientAccessControl {
         }
     }
 
-    /// Sets whether the node serves clients before it has the users of its cluster.
-    pub(crate) fn set_lacks_cluster_users(&self, lacks_users: bool) {
-        self.lacks_users.store(lacks_users, Ordering::Relaxed);
-    }
-
     /// Logs and counts a client that is refused. The reason code does not reveal which users exist.
     pub(crate) fn deny(
         &self,
@@ -136,14 +130,6 @@ impl ClientAccessControl {
         connect: &Connect<'_>,
         peer: Option<SocketAddr>,
     ) -> ConnectRefused {
-        let denial = match denial {
-            ConnectDenial::WrongPassword | ConnectDenial::Proof | ConnectDenial::Edge
-                if self.lacks_users.load(Ordering::Relaxed) =>
-            {
-                ConnectDenial::NoUsers
-            }
-            denial => denial,
-        };
         self.context.metrics.authentications.with_label_values(&[denial.label()]).inc();
         self.context.trace_denied(connect.client_id, denial);
         self.context.incidents.note(connect.client_id, IncidentKind::Refused, denial.to_string());
@@ -211,9 +197,7 @@ pub(super) fn reason_code(denial: ConnectDenial) -> ReasonCode {
         ConnectDenial::Connections => ReasonCode::QuotaExceeded,
         ConnectDenial::Token(fault) if fault.is_for_other_client_or_cluster() => ReasonCode::NotAuthorized,
         ConnectDenial::Token(_) | ConnectDenial::Service => ReasonCode::BadUserNameOrPassword,
-        ConnectDenial::NoService | ConnectDenial::NoKeys | ConnectDenial::NoUsers => {
-            ReasonCode::ServerUnavailable
-        }
+        ConnectDenial::NoService | ConnectDenial::NoKeys => ReasonCode::ServerUnavailable,
         ConnectDenial::Banned => ReasonCode::Banned,
     }
 }

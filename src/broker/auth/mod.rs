@@ -20,7 +20,7 @@ mod refused;
 mod users;
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 
@@ -56,7 +56,6 @@ pub struct ClientAccessControl {
     pub(super) tables: Arc<ClusterTables>,
     /// Held while changed users are given to the access control. Taken before any other lock.
     applying_users: Mutex<()>,
-    lacks_users: AtomicBool,
     auto_ban: AutoBan,
     denials: DenialLogThrottle,
     denied: AclDenialLog,
@@ -78,7 +77,6 @@ impl ClientAccessControl {
             revoked: RwLock::default(),
             tables,
             applying_users: Mutex::default(),
-            lacks_users: AtomicBool::new(false),
             auto_ban: AutoBan::default(),
             denials: DenialLogThrottle::default(),
             denied: AclDenialLog::default(),

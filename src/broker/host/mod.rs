@@ -94,12 +94,6 @@ impl ReplicatedDataHost for ClusterHost {
         }
     }
 
-    fn set_awaits_access_data(&self, lacks_access: bool) {
-        if let Some(broker) = self.0.upgrade() {
-            broker.permissions.set_lacks_cluster_users(lacks_access);
-        }
-    }
-
     fn handle_access_removed(&self, key: &[u8]) {
         if let Some(broker) = self.0.upgrade() {
             broker.tables.handle_entry(key, None);

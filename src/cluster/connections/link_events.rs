@@ -60,6 +60,9 @@ impl Cluster {
     ) -> Result<(Arc<Link>, Digest), LinkError> {
         let now = clock::now();
         let theirs = &hello.incarnation_id;
+        if dialled {
+            self.transport.note_answered_dial(remote);
+        }
         if theirs == me {
             return Err(LinkError::Itself);
         }

@@ -84,9 +84,6 @@ pub trait ReplicatedDataHost {
     /// Notes that a key of the set of operators' decisions has no value any more.
     fn handle_access_removed(&self, key: &[u8]);
 
-    /// Sets whether this node has yet to receive the operators' decisions about clients from the cluster that it joins.
-    fn set_awaits_access_data(&self, lacks_access: bool);
-
     /// Notes that a client of another node has taken over an exclusive subscription of a client here. Called while the
     /// replicated sets are locked.
     fn handle_exclusive_lost(&self, filter: TopicFilter);

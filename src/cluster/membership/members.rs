@@ -14,10 +14,10 @@ use tokio::sync::mpsc;
 use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{
     AWAITED_KEEPERS_KEY, BACKLOGS_FULL_KEY, BLOCKS_DECLINED_FOR_NODES_KEY, CLUSTER_FOUNDED_AT_KEY,
-    DISKLESS_NODE_KEY, FAILING_DISK_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, KEEPER_NAME_KEY,
-    KNOWS_ALL_MEMBERS_KEY, LAST_COMPLETE_REPLICA_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_DRAINING,
-    NODE_STATUS_KEY, NODE_ZONE_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED,
-    REPLICATION_WORK_LEFT_KEYS, WILLS_KEEPER_KEY, read_origins,
+    DISKLESS_NODE_KEY, FAILING_DISK_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, JOIN_PROGRESS_KEY,
+    KEEPER_NAME_KEY, KNOWS_ALL_MEMBERS_KEY, LAST_COMPLETE_REPLICA_KEY, LINK_PROTOCOL_KEY,
+    NODE_STATUS_DRAINING, NODE_STATUS_KEY, NODE_ZONE_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY,
+    RECOVERY_STATUS_RESUMED, REPLICATION_WORK_LEFT_KEYS, WILLS_KEEPER_KEY, read_origins,
 };
 use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
 use crate::custody::IncarnationEnd;
@@ -68,6 +68,8 @@ pub struct MemberInfo {
     pub heir_of: Vec<IncarnationId>,
     /// When its cluster was founded, unless it is still joining.
     pub founded: Option<u64>,
+    /// Its progress, if it has started without the state of its cluster.
+    pub join_progress: Option<JoinProgress>,
     /// Whether the sessions of the member's earlier incarnations have routes again. `None` until its gossip has
     /// arrived.
     pub has_sessions: Option<bool>,
@@ -83,6 +85,33 @@ pub struct MemberInfo {
     pub zone: Option<String>,
     /// How many milliseconds its clock was ahead when its link came up, including the travel time of the message.
     pub clock_skew_ms: Option<i64>,
+}
+
+/// The progress of a node that has started without the state of the cluster which it is to join.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum JoinProgress {
+    /// The node has not reached all its seeds, or is fetching the state.
+    AwaitsSeeds,
+    /// The node has reached all its seeds, and none of them has the state.
+    AwaitsOthers,
+    /// The node has the state, or has founded the cluster.
+    Done,
+}
+
+impl JoinProgress {
+    /// Returns the value of [`JOIN_PROGRESS_KEY`].
+    pub fn name(self) -> &'static str {
+        match self {
+            JoinProgress::AwaitsSeeds => "seeds",
+            JoinProgress::AwaitsOthers => "others",
+            JoinProgress::Done => "done",
+        }
+    }
+
+    fn named(name: &str) -> JoinProgress {
+        let later = [JoinProgress::AwaitsOthers, JoinProgress::Done];
+        later.into_iter().find(|it| it.name() == name).unwrap_or(JoinProgress::AwaitsSeeds)
+    }
 }
 
 impl MemberInfo {
@@ -216,6 +245,7 @@ impl MemberTable {
             protocol: text(LINK_PROTOCOL_KEY).and_then(|number| number.parse().ok()),
             heir_of: read_origins(&text(HEIR_OF_ORIGINS_KEY).unwrap_or_default()),
             founded: text(CLUSTER_FOUNDED_AT_KEY).and_then(|time| time.parse().ok()),
+            join_progress: text(JOIN_PROGRESS_KEY).map(|name| JoinProgress::named(&name)),
             has_sessions: text(PROCESS_IDENTITY_KEY).map(|_| {
                 text(RECOVERY_STATUS_KEY).is_none_or(|it| it.is_empty() || it == RECOVERY_STATUS_RESUMED)
             }),

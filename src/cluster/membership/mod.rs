@@ -12,7 +12,7 @@ mod peers;
 mod roster;
 
 pub(crate) use members::status;
-pub use members::{MemberTable, Observations};
+pub use members::{JoinProgress, MemberTable, Observations};
 pub use peer::{Destinations, ForwardStallReason, Link, Peer, RelayPath, RelayedPeers, SharedMessageOrigin};
 pub use peers::Peers;
 pub use roster::{OverdueVerdict, Roster, RosterTimes, Standing};

@@ -63,7 +63,7 @@ impl ReplicatedSets {
             members: missing.chain(judged).collect_map(),
             lags: lags.collect(),
             is_joining,
-            is_stranded: !is_joining && self.transport.has_never_reached_cluster(),
+            is_stranded: self.transport.is_stranded(),
             round_trip: self.context.round_trip(),
             gathering: self.transport.conditions().gathering(),
         }

@@ -62,6 +62,9 @@ impl ClusterTransport {
     /// how long a member of this site has been unreachable.
     pub(crate) fn seeds_to_dial(&self, cut_off_for: Duration, lacking_for: Duration) -> Option<Vec<String>> {
         let (context, has_links) = (&self.context, self.context.has_links());
+        if has_links && self.has_silent_seeds() {
+            return Some(context.config.seeds.clone());
+        }
         if !context.has_sites() {
             return match has_links {
                 true => (lacking_for > MISSING_MEMBER_DIAL_SEEDS_AFTER).then(|| context.config.seeds.clone()),

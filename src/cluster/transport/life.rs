@@ -23,7 +23,7 @@ use crate::machine::spawn;
 const LOG_SILENT_SEEDS_AFTER: Duration = Duration::from_secs(1);
 /// Longest time that a starting node waits for links to all members that its first peer can reach. One of them may
 /// never be reachable.
-const STARTUP_MEMBER_LINKS_TIMEOUT: Duration = Duration::from_secs(2);
+pub(super) const STARTUP_MEMBER_LINKS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The lifecycle state of a node: joining, ready for clients, or stopped.
 #[derive(Debug, Default)]
@@ -81,7 +81,11 @@ impl ClusterTransport {
             ..MembershipConfig::new(name, self.context.me(), self.context.config.advertise_socket, socket)
         };
         let (membership, observations) = Membership::start_with_links(settings, links).await?;
-        let keys = self.locator.published_keys().chain(self.context.config.published_keys()).chain(keys());
+        // The progress comes first: a peer that has later keys without it would take this node for one with the cluster's state.
+        let keys = (self.first_join.published_key().into_iter())
+            .chain(self.locator.published_keys())
+            .chain(self.context.config.published_keys())
+            .chain(keys());
         *self.membership.write() = Some(membership);
         self.announced.lock().clear();
         keys.for_each(|(key, value)| self.announce(&key, value));
@@ -137,12 +141,14 @@ impl ClusterTransport {
         if self.was_synced() {
             return;
         }
-        let has_synced = self.has_synced(node, rights, now);
-        // Only a new node lacks the cluster's users until it has synced. A former member has them on disk.
-        self.context.host.set_awaits_access_data(
-            !has_synced && self.context.config.remembered.peers.is_empty() && !self.context.config.was_last,
-        );
-        if has_synced {
+        if self.awaits_cluster() {
+            self.review_first_join(node, rights, now);
+            if self.awaits_cluster() {
+                return;
+            }
+            self.context.changes.note();
+        }
+        if self.has_synced(node, rights, now) {
             self.life.was_synced.store(true, Ordering::Relaxed);
             self.life.ready.send_replace(true);
             self.context.changes.note();
@@ -235,7 +241,7 @@ impl ClusterTransport {
     }
 
     /// Waits until the node can serve clients: it has the state of its peers, or no routes, claims and rights have come
-    /// for `join_grace`.
+    /// for `join_grace`. A node that has never had its cluster's state first waits for that, without a limit.
     ///
     /// # Errors
     /// Another node has this name.
@@ -247,8 +253,18 @@ impl ClusterTransport {
         let joined = async {
             let _ = ready.wait_for(|ready| *ready).await;
         };
+        let synced = async {
+            let mut changes = self.context.changes.subscribe();
+            while self.awaits_cluster() && self.life.name_taken.get().is_none() {
+                let _ = changes.changed().await;
+            }
+            wait_unless_stalled(self.context.config.join_grace, arriving, joined).await
+        };
         tokio::select! {
-            _ = wait_unless_stalled(self.context.config.join_grace, arriving, joined) => {}
+            biased;
+            _ = synced => {}
+            never = self.look_up_seeds() => match never {},
+            never = self.warn_while_cluster_is_awaited() => match never {},
             never = self.log_awaited_seeds() => match never {},
         }
         self.life.ready.send_replace(true);
@@ -266,25 +282,14 @@ impl ClusterTransport {
         }
     }
 
-    /// Logs that the node goes on trying if no seed answers soon. Otherwise it would seem to hang until `join_grace` is
-    /// over.
+    /// Logs that the node goes on trying if no seed answers soon. Otherwise it would seem to hang.
     async fn log_awaited_seeds(&self) -> Infallible {
         tokio::time::sleep(LOG_SILENT_SEEDS_AFTER).await;
         if !self.context.has_links() && !self.context.config.seeds.is_empty() {
             let seeds = self.context.config.seeds.join(", ");
-            tracing::info!(%seeds, at_most = ?self.context.config.join_grace, "no seed has answered yet: trying again, before clients are let in");
+            tracing::info!(%seeds, "no seed has answered yet: trying again, before clients are let in");
         }
         std::future::pending().await
-    }
-
-    /// Returns whether the node was told to join a cluster, and has never met a member of it.
-    pub fn has_never_reached_cluster(&self) -> bool {
-        let knows_none = || {
-            self.link_count.load(Ordering::Relaxed) == 0
-                && self.context.peers.all().is_empty()
-                && self.context.roster().recent(crate::machine::clock::now()).is_empty()
-        };
-        !self.context.config.seeds.is_empty() && !self.dialer.is_alone() && knows_none() && !self.is_last()
     }
 
     /// Returns whether all other members that the node has met have left, or were forgotten.
@@ -302,8 +307,7 @@ impl ClusterTransport {
             tracing::warn!(
                 %seed,
                 error = self.dialer.reason(seed),
-                "no seed has led to a cluster, and this node is one by itself until one does: check that --join names the cluster \
-                 address (port 7883) of another node that runs, and that firewalls let UDP and TCP through"
+                "no seed has led to a cluster, and this node serves clients alone until one does"
             );
         }
     }

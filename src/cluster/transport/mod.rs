@@ -10,6 +10,7 @@ mod admission;
 mod clock_check;
 mod connect;
 mod dial_targets;
+mod first_join;
 mod handshakes;
 mod invited;
 mod life;
@@ -42,6 +43,7 @@ use crate::thin::CollectBTree;
 pub use clock_check::Downtime;
 pub use connect::{Dial, DialPlan};
 pub use dial_targets::MemberDialTarget;
+use first_join::FirstJoin;
 pub use handshakes::Handshakes;
 pub use invited::InvitationHandler;
 pub use life::NameTaken;
@@ -62,6 +64,7 @@ pub struct ClusterTransport {
     /// The addresses of all nodes.
     pub locator: NodeAddressTracker,
     life: TransportLifecycle,
+    first_join: FirstJoin,
     membership: RwLock<Option<Membership>>,
     identity_changed: Notify,
     topology_due: Arc<Notify>,
@@ -89,6 +92,7 @@ impl ClusterTransport {
         ClusterTransport {
             locator: NodeAddressTracker::new(context.clone()),
             life: TransportLifecycle::default(),
+            first_join: FirstJoin::new(config.awaits_cluster),
             membership: RwLock::default(),
             announced: Mutex::default(),
             quic: OnceLock::new(),

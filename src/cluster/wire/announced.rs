@@ -47,6 +47,8 @@ pub const BLOCKS_DECLINED_FOR_NODES_KEY: &str = "declined";
 pub const HEIR_OF_ORIGINS_KEY: &str = "heir_of";
 /// The key with the time at which the node's cluster was founded, in milliseconds since 1970.
 pub const CLUSTER_FOUNDED_AT_KEY: &str = "founded";
+/// The key with the progress of a node that has started without the state of the cluster which it is to join.
+pub const JOIN_PROGRESS_KEY: &str = "join";
 /// The key with the node's largest named backlogs and the numbers of their messages, in JSON.
 pub const LARGEST_BACKLOGS_KEY: &str = "inventory";
 /// The key of a node that stops without any waiting message.

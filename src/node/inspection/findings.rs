@@ -29,6 +29,8 @@ pub(super) const INTER_NODE_LAG_WARNING_SECS: f64 = 5.0;
 /// The answering node's facts about the members, beyond their reports.
 #[derive(Default)]
 pub(super) struct MemberFacts {
+    /// The reason why the answering node still waits for its cluster.
+    pub awaited_cluster: Option<String>,
     /// The members of the previous release.
     pub old: BTreeSet<NodeName>,
     /// The stopped members for which nothing waits.
@@ -77,6 +79,9 @@ pub(super) fn collect_health_findings(
     found.add_stall_findings();
     found.add_path_findings();
     found.add_network_findings();
+    if let Some(why) = members.awaited_cluster.as_ref().filter(|_| view.stranded) {
+        found.add_awaited_cluster(why);
+    }
     found.members(&members.idle);
     found.add_convergence_findings();
     found.add_clock_findings();

@@ -224,7 +224,7 @@ impl Inspection for ConsoleInspector {
 
     fn check_config(&self, text: &str, site: &str) -> Vec<String> {
         let mut faults = self.node.configuration.check(text, site);
-        if self.node.cluster.transport.has_never_reached_cluster() {
+        if self.node.cluster.transport.awaits_cluster() {
             let why = "this node has never reached the cluster that it is to join, and would replace a configuration that it \
                        does not know: start the other nodes first, or correct --join";
             faults.push(why.to_owned());

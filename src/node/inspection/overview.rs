@@ -340,6 +340,7 @@ impl ConsoleInspector {
             &in_force.common.literal_secrets(),
             &cluster.nodes_partitioned_within_site(),
             &findings::MemberFacts {
+                awaited_cluster: cluster.transport.why_cluster_is_awaited(),
                 old: cluster.context.members_on_previous_release(),
                 idle: cluster.idle_stopped_members(),
                 unknown: cluster.context.blocks().losses.unknown.by_node(),

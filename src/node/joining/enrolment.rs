@@ -73,7 +73,7 @@ pub(in crate::node) async fn enrol(config: &mut Config) -> Result<EnrolmentOutco
         found.make_cluster(config).await?;
     }
     found.membership.iter().for_each(|stored| config.adopt_stored_names(stored));
-    let needs_seed = has_joined || found.identity.is_none_or(|it| it.members.peers.is_empty() && !it.is_last);
+    let needs_seed = has_joined || found.identity.is_none_or(|it| !it.has_met_cluster());
     Ok(EnrolmentOutcome {
         cookies: found.cookies.filter(|_| config.cookies.is_empty()),
         seed: found.membership.and_then(|it| it.seed).filter(|_| needs_seed),

@@ -30,6 +30,7 @@ fn long_a_scrape_of_a_hundred_peers_and_a_million_routes_takes_less_than_50_ms()
         founded_ms: None,
         is_last: false,
         has_left: false,
+        has_cluster_state: None,
         last_run: Default::default(),
     };
     let address = "127.0.0.1:7883".parse().expect("an address");

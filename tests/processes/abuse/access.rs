@@ -101,7 +101,7 @@ fn gossip_that_is_replayed_or_forged() {
     let recorder = UdpSocket::bind("127.0.0.1:0").expect("a port");
     recorder.set_read_timeout(Some(PATIENCE)).expect("a timeout");
     let seed = recorder.local_addr().expect("bound");
-    let stranger = Launch::new("n2").cookie(COOKIE).flag("--join-grace", "100ms").join(seed).start();
+    let stranger = Launch::new("n2").cookie(COOKIE).flag("--join-grace", "100ms").join(seed).start_waiting();
     let mut datagram = [0; 2048];
     let length = recorder.recv(&mut datagram).expect("it looks for its cluster");
     drop(stranger);

@@ -117,7 +117,8 @@ fn a_node_warns_when_its_last_access_rules_go() {
 
 #[test]
 fn a_node_that_has_never_reached_its_cluster_says_so_and_replaces_nothing() {
-    let node = Launch::new("n1").join(support::processes::free_address()).flag("--join-grace", "1s").start();
+    let node =
+        Launch::new("n1").join(support::processes::free_address()).flag("--join-grace", "1s").start_waiting();
     assert!(rumormq(&["status", "--http", &http(&node)]).1.contains("never reached"));
     assert_eq!(node.call("POST", "/api/v1/config", r#"{"text": "[limits]"}"#).0, 400);
 }

@@ -100,7 +100,7 @@ fn cookies_rotate_without_downtime() {
     // A node with only the old cookie is refused, and both ends log that once.
     let file = directory.write("n4", &[OLD]);
     let outside = Launch::new("n4").flag("--cookie-file", &file).flag("--join-grace", "300ms");
-    let outside = outside.join(one.cluster_addr()).start();
+    let outside = outside.join(one.cluster_addr()).start_waiting();
     awaits("it tries again", PATIENCE, || outside.rejected("link_wrong_key") >= 3.0);
     assert!(one.rejected("link_wrong_key") >= 2.0 && one.rejected("wrong_key") > 0.0);
     let is_warning = |line: &&str| line.contains(" WARN ") && line.contains("peer turned away:");
@@ -125,10 +125,10 @@ fn a_node_that_knows_only_the_comment_stays_outside() {
     let one = launch("n1", &[COMMENT, OLD]).start();
     let two = launch("n2", &[OLD, "# to be changed in May"]).join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
-    let outside = launch("n3", &[COMMENT]).join(one.cluster_addr()).start();
+    let outside = launch("n3", &[COMMENT]).join(one.cluster_addr()).start_waiting();
     awaits("it is turned away", PATIENCE, || outside.rejected("link_wrong_key") >= 1.0);
     assert!(one.rejected("link_wrong_key") >= 1.0);
-    outside.logs(&["WARN", "the cookie begins with #, like a comment"]);
+    launch("n4", &[COMMENT]).start().logs(&["WARN", "the cookie begins with #, like a comment"]);
 }
 
 /// Settings that cannot be applied change nothing.

@@ -51,7 +51,7 @@ fn a_start_with_a_clock_that_is_behind_counts_as_the_latest() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let listener = runtime.block_on(TcpListener::bind("127.0.0.1:0")).expect("a free port");
     let seed = listener.local_addr().expect("bound");
-    let node = std::thread::spawn(move || Launch::new("n1").join(seed).flag("--join-grace", "1m").start());
+    let node = Launch::new("n1").join(seed).start_waiting();
     let ahead = (UNIX_EPOCH.elapsed().expect("a clock") + Duration::from_secs(3600)).as_millis() as u64;
     // Impossible incarnations are ignored.
     let remembered = [1, ahead, Incarnation::MAX_HEARSAY.0 + 1, u64::MAX];
@@ -60,7 +60,6 @@ fn a_start_with_a_clock_that_is_behind_counts_as_the_latest() {
     assert!(first.incarnation.0 < ahead, "it learns of the other start here");
     let link = greet(&runtime, &listener, &[]);
     assert_eq!(link.hello.incarnation_id, incarnation_id("n1@127.0.0.1", ahead + 1));
-    let node = node.join().expect("it starts");
     drop(link);
     assert_eq!(node.incarnation(), ahead + 1);
     // Others learn this incarnation by gossip and by links.

@@ -201,7 +201,7 @@ fn p7_bounded_strangers_with_and_without_cookies() {
     fortress.withstands(tampered, &["link_wrong_key"]);
     // Nodes that are started with other settings are refused as well.
     let address = fortress.address();
-    let alone = |launch: Launch| launch.join(address).flag("--join-grace", "500ms").start();
+    let alone = |launch: Launch| launch.join(address).flag("--join-grace", "500ms").start_waiting();
     let strangers = [
         alone(Launch::new("without")),
         alone(Launch::new("wrong").cookie("another secret, as long")),
@@ -209,7 +209,7 @@ fn p7_bounded_strangers_with_and_without_cookies() {
     ];
     fortress.withstands(|_| (), &[]);
     for stranger in &strangers {
-        await_converged(&[stranger]);
+        stranger.logs(&["no seed has led to a cluster"]);
     }
 }
 
@@ -263,7 +263,7 @@ fn p7_bounded_strangers_and_nonsense_over_quic() {
     let mut stranger = None;
     let launch =
         over_quic(Launch::new("wrong").cookie("another secret, as long")).flag("--join-grace", "500ms");
-    fortress.withstands(|address| stranger = Some(launch.join(address).start()), &["link_wrong_key"]);
+    fortress.withstands(|address| stranger = Some(launch.join(address).start_waiting()), &["link_wrong_key"]);
 }
 
 /// Malformed messages inside valid frames, from a peer that has the cookie.

@@ -107,10 +107,8 @@ fn a_seed_by_name_is_found_when_the_name_changes() {
     let port = |host: &Namespace| SocketAddr::new(host.address(), 7883);
     let n1 = Launch::within(&hosts[0], "n1").cookie(COOKIE).cluster_addr(port(&hosts[0])).start();
     let launch = Launch::within(&hosts[1], "n2").cookie(COOKIE).cluster_addr(port(&hosts[1]));
-    let n2 = launch.flag("--join", "seed.example:7883").flag("--join-grace", "1s").start();
-    let mut client = subscriber(&n2, "c", &["t"], Q1);
-    time_of_puback(&mut connect(&n2, "p"), "t", "alone");
-    assert_eq!(message(&mut client), "alone");
+    let n2 = launch.flag("--join", "seed.example:7883").flag("--join-grace", "1s").start_waiting();
+    n2.logs(&["no seed has led to a cluster"]);
 
     let own = hosts[1].address();
     names.change(&format!(
@@ -118,6 +116,8 @@ fn a_seed_by_name_is_found_when_the_name_changes() {
         hosts[0].address()
     ));
     println!("converged {:?} after the change", await_converged(&[&n1, &n2]));
+    n2.await_ready();
+    let mut client = subscriber(&n2, "c", &["t"], Q1);
     time_of_puback(&mut connect(&n1, "p"), "t", "together");
     assert_eq!(message(&mut client), "together");
 }

@@ -14,6 +14,7 @@ mod cookies;
 mod detection;
 mod drain;
 mod exclusive;
+mod first_join;
 mod fleet;
 mod goodbye;
 mod grid;

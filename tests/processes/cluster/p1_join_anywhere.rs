@@ -25,20 +25,6 @@ fn p1_join_anywhere_a_node_without_seeds_is_a_cluster_of_one() {
     assert_eq!(message(&mut client), "x");
 }
 
-/// No node can be reached at first. The node runs alone, and joins when its seed appears.
-#[test]
-fn p1_join_anywhere_seeds_may_come_later() {
-    let seed = free_address();
-    let early = Launch::new("early").join(seed).flag("--join-grace", "300ms").start();
-    await_converged(&[&early]);
-    let mut client = subscriber(&early, "c", &["a"], Q1);
-    let late = Launch::new("late").cluster_addr(seed).start();
-    let took = await_converged(&[&early, &late]);
-    println!("joined {took:?} after the seed was ready");
-    time_of_puback(&mut connect(&late, "p"), "a", "x");
-    assert_eq!(message(&mut client), "x");
-}
-
 /// The same list of seeds for all nodes also contains each node itself.
 #[test]
 fn p1_join_anywhere_a_seed_may_be_the_node_itself() {

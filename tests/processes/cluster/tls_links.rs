@@ -288,7 +288,7 @@ fn a_node_of_another_authority_stays_outside() {
     let two = launch("n2", &good, &ours).join(one.cluster_addr()).start();
     await_converged(&[&one, &two]);
     let stranger = |name| launch(name, &bad, &theirs).join(one.cluster_addr()).flag("--join-grace", "300ms");
-    let outside = stranger("n3").start();
+    let outside = stranger("n3").start_waiting();
     awaits("both ends count it", PATIENCE, || {
         one.rejected("link_tls") > 0.0 && outside.rejected("link_tls") > 0.0
     });

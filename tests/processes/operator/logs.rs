@@ -45,8 +45,11 @@ fn no_secret_is_ever_logged() {
     let two = launch("n2").join(one.cluster_addr()).start();
     // A node with another cookie is refused.
     let other = "cookie-of-another-cluster-e0";
-    let stranger =
-        Launch::new("n3").cookie(other).flag("--join-grace", "200ms").join(one.cluster_addr()).start();
+    let stranger = Launch::new("n3")
+        .cookie(other)
+        .flag("--join-grace", "200ms")
+        .join(one.cluster_addr())
+        .start_waiting();
     await_converged(&[&one, &two]);
 
     let alice = |id| Connect { username: Some("alice"), password: Some(right.as_bytes()), ..lasting(id, 60) };

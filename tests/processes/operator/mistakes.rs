@@ -261,7 +261,7 @@ fn two_cookies() {
 fn another_cookie_than_the_cluster_has() {
     let one = Launch::new("n1").cookie(COOKIE).start();
     let other = Launch::new("n2").cookie("another secret altogether").join(one.cluster_addr());
-    let other = other.flag("--join-grace", "1s").start();
+    let other = other.flag("--join-grace", "1s").start_waiting();
     for node in [&one, &other] {
         warns(node, &["peer turned away", "give both nodes the same cookie"]);
     }
@@ -270,7 +270,8 @@ fn another_cookie_than_the_cluster_has() {
 #[test]
 fn a_cookie_on_one_node_only() {
     let one = Launch::new("n1").start();
-    let other = Launch::new("n2").cookie(COOKIE).join(one.cluster_addr()).flag("--join-grace", "1s").start();
+    let other =
+        Launch::new("n2").cookie(COOKIE).join(one.cluster_addr()).flag("--join-grace", "1s").start_waiting();
     warns(&one, &["the peer has a cookie, this node has none", "give all nodes a cookie"]);
     warns(&other, &["peer turned away", "give all nodes a cookie"]);
 }
@@ -365,12 +366,12 @@ fn a_name_that_another_node_has() {
 
 #[test]
 fn a_seed_that_does_not_answer() {
-    let node = Launch::new("n1").join(at("127.0.0.1:1")).flag("--join-grace", "1s").start();
+    let node = Launch::new("n1").join(at("127.0.0.1:1")).flag("--join-grace", "1s").start_waiting();
     warns(
         &node,
         &[
             "no seed has led to a cluster",
-            "seed=127.0.0.1:1",
+            "seed 127.0.0.1:1",
             "Connection refused",
             "check that --join names",
         ],
@@ -381,8 +382,8 @@ fn a_seed_that_does_not_answer() {
 fn a_seed_that_has_no_address() {
     let launch = Launch::new("n1").flag("--join", "no-such-host.invalid:7883").flag("--join-grace", "1s");
     warns(
-        &launch.start(),
-        &["no seed has led to a cluster", "seed=no-such-host.invalid:7883", "cannot be resolved"],
+        &launch.start_waiting(),
+        &["no seed has led to a cluster", "seed no-such-host.invalid:7883", "cannot be resolved"],
     );
 }
 
@@ -396,17 +397,17 @@ fn a_seed_that_is_the_node_itself() {
 #[test]
 fn a_seed_that_is_a_port_for_clients() {
     let one = Launch::new("n1").start();
-    let other = Launch::new("n2").join(one.mqtt_addr()).flag("--join-grace", "1s").start();
+    let other = Launch::new("n2").join(one.mqtt_addr()).flag("--join-grace", "1s").start_waiting();
     warns(
         &other,
         &[
             "no seed has led to a cluster",
-            &format!("seed={}", one.mqtt_addr()),
+            &format!("seed {}", one.mqtt_addr()),
             "check that --join names the cluster address",
         ],
     );
-    let third = Launch::new("n3").join(one.http_addr()).flag("--join-grace", "1s").start();
-    warns(&third, &["no seed has led to a cluster", &format!("seed={}", one.http_addr())]);
+    let third = Launch::new("n3").join(one.http_addr()).flag("--join-grace", "1s").start_waiting();
+    warns(&third, &["no seed has led to a cluster", &format!("seed {}", one.http_addr())]);
 }
 
 #[test]
@@ -414,7 +415,7 @@ fn a_node_of_another_cluster() {
     let one = Launch::new("n1").start();
     let other =
         Launch::new("n2").flag("--cluster-name", "test").join(one.cluster_addr()).flag("--join-grace", "1s");
-    let other = other.start();
+    let other = other.start_waiting();
     warns(
         &other,
         &[

@@ -3,7 +3,7 @@
 //! All tests run the real process. Tests that need root or a missing program print that, and are skipped.
 
 mod certificates;
-mod confirmed;
+pub mod confirmed;
 mod decisions;
 mod edges;
 mod histories;

@@ -63,16 +63,16 @@ fn a_long_start_asks_the_service_manager_for_more_time() {
     let _ = std::fs::remove_file(&path);
     let manager = UnixDatagram::bind(&path).expect("a socket");
     manager.set_read_timeout(Some(PATIENCE)).expect("above zero");
-    // The node waits for a seed that never answers.
-    let seed = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
+    // The node waits for a seed that starts late.
+    let seed = support::processes::free_address();
     let _node = Launch::new("n1")
         .environment("NOTIFY_SOCKET", path.to_str().expect("a readable path"))
-        .join(seed.local_addr().expect("an address"))
-        .flag("--join-grace", "6s")
-        .start();
+        .join(seed)
+        .start_waiting();
     let mut buffer = [0; 64];
     let count = manager.recv(&mut buffer).expect("a message");
     assert_eq!(String::from_utf8_lossy(&buffer[..count]), "EXTEND_TIMEOUT_USEC=30000000");
+    let _seed = Launch::new("n2").cluster_addr(seed).start();
     assert!(told(&manager).starts_with("READY=1"));
     std::fs::remove_file(&path).expect("it is there");
 }

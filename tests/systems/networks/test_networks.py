@@ -153,7 +153,7 @@ def test_a_node_without_the_users_is_unavailable(case: Case) -> None:
             client.connect(cluster.hosts[1])
         return str(refusal.value).endswith(code)
 
-    assert poll(lambda: "ready node=" in cluster.logged(1), 30)
-    assert is_refused_with("0003")
+    assert poll(lambda: "no client is let in" in cluster.logged(1), 30)
+    assert not is_refused_with("0004")
     cluster.network.channel.unplug(1, False)
     assert poll(lambda: is_refused_with("0004"), 30, 0.5)

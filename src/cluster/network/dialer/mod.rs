@@ -70,7 +70,9 @@ impl NodeDialer {
     /// Returns the reason why there is no link to a seed, as text.
     pub fn reason(&self, seed: &str) -> String {
         match self.outcomes.lock().get(seed) {
-            Some(DialOutcome::Itself) => "this is the node itself".to_owned(),
+            Some(DialOutcome::Itself) => {
+                "this is the node itself; check that --join names another one".to_owned()
+            }
             Some(DialOutcome::Failed(reason)) => reason.clone(),
             Some(DialOutcome::Linked) => "the link was closed again".to_owned(),
             None => "no answer yet".to_owned(),

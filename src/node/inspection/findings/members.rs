@@ -71,16 +71,13 @@ impl HealthFindings<'_> {
         join_names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())
     }
 
+    /// Adds that the node waits for its cluster, with the cause.
+    pub(super) fn add_awaited_cluster(&mut self, why: &str) {
+        let text = "This node has never reached the cluster that it should join.".to_owned();
+        self.add(true, guide::NOT_JOINED, text, &format!("It lets no client in, because {why}."));
+    }
+
     pub(super) fn members(&mut self, idle: &BTreeSet<NodeName>) {
-        if self.view.stranded {
-            let advice = "It does not have the cluster's access rules, users and bans yet: start the other nodes, or correct --join.";
-            self.add(
-                true,
-                guide::NOT_JOINED,
-                "This node has never reached the cluster that it should join.".to_owned(),
-                advice,
-            );
-        }
         let nodes = &self.view.nodes;
         let with = |state| nodes.iter().filter(move |node| node.state == state);
         let is_gone =

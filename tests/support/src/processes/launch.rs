@@ -209,6 +209,17 @@ impl Launch {
         Process::start(self)
     }
 
+    /// Starts a named node that may have to wait for its cluster. Returns when its HTTP address accepts connections.
+    #[track_caller]
+    pub fn start_waiting(self) -> Process {
+        Process::start_waiting(self)
+    }
+
+    /// Returns the addresses for clients, for nodes and for HTTP.
+    pub(super) fn addresses(&self) -> [SocketAddr; 3] {
+        [self.mqtt, self.cluster, self.http]
+    }
+
     /// Runs a node that is expected to end by itself. Returns its exit code and its standard error.
     pub fn fails(self) -> (Option<i32>, String) {
         let mut child = self.to_command().spawn().expect("the command starts");

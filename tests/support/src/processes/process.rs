@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpStream};
 use std::path::PathBuf;
 use std::process::{Child, ExitStatus};
 use std::sync::mpsc::{self, Receiver};
@@ -36,9 +36,8 @@ const READY_MAX: Duration = Duration::from_secs(30);
 const LINES_SHOWN: usize = 60;
 
 impl Process {
-    #[track_caller]
-    pub(super) fn start(launch: Launch) -> Process {
-        let launch = launch.with_ports();
+    /// Starts the process, and collects its log.
+    fn spawn(launch: &Launch) -> (Child, Arc<Mutex<Vec<String>>>) {
         let mut child = launch.to_command().spawn().expect("the command starts");
         let log = Arc::new(Mutex::new(Vec::new()));
         let stderr = BufReader::new(child.stderr.take().expect("piped"));
@@ -61,6 +60,39 @@ impl Process {
                 lines.lock().unwrap_or_else(PoisonError::into_inner).push(line);
             }
         });
+        (child, log)
+    }
+
+    #[track_caller]
+    pub(super) fn start_waiting(launch: Launch) -> Process {
+        let launch = launch.with_ports();
+        let ((child, log), [mqtt, cluster, http]) = (Process::spawn(&launch), launch.addresses());
+        let (name, api) = (launch.name().to_owned(), Http::new(http, launch.namespace.clone()));
+        let node = Process {
+            launch,
+            name,
+            child,
+            mqtt,
+            cluster,
+            others: Vec::new(),
+            http: api,
+            ready_at: Instant::now(),
+            log,
+        };
+        awaits("the node listens", READY_MAX, || node.beside(|| TcpStream::connect(http).is_ok()));
+        node
+    }
+
+    /// Waits until the node reports that it is ready.
+    #[track_caller]
+    pub fn await_ready(&self) {
+        awaits("the node is ready", READY_MAX, || self.call("GET", "/readyz", "").0 == 200);
+    }
+
+    #[track_caller]
+    pub(super) fn start(launch: Launch) -> Process {
+        let launch = launch.with_ports();
+        let (mut child, log) = Process::spawn(&launch);
         let first_line = first_line(&mut child);
         let ready = match first_line.recv_timeout(READY_MAX) {
             Ok(line) => Ready::parse(&line).unwrap_or_else(|| panic!("no ready line: {line:?}")),
@@ -217,6 +249,12 @@ impl Process {
         assert!(self.child.try_wait().is_ok_and(|status| status.is_some()), "it still runs");
         self.check_log();
         *self = Process::start(change(self.launch.clone()));
+    }
+
+    /// Starts the node again after it has ended, like [`Launch::start_waiting`].
+    #[track_caller]
+    pub fn restart_waiting(&mut self) {
+        *self = Process::start_waiting(self.launch.clone());
     }
 
     fn signal(&self, signal: Signal) {
