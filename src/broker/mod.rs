@@ -108,6 +108,7 @@ use host::ClusterHost;
 use naming::TopicRewriteRules;
 pub use naming::bridge_state_name;
 pub use naming::{BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, edge_status_topic};
+pub(crate) use persistence::AccessDecisions;
 use persistence::RestoredEntryCounts;
 pub use persistence::{
     AfterSaveActions, BrokerStorage, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters,

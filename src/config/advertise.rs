@@ -2,11 +2,13 @@
 
 use std::net::{IpAddr, SocketAddr};
 
+use super::host_port::DEFAULT_CLUSTER_PORT;
 use super::{Config, ConfigError, HostPort, NodeName};
 
 impl Config {
     /// Returns the node's name: the configured one, or `rumormq@HOST`. HOST is the address of `cluster` if that names
     /// one. Otherwise it is the machine's name if any listener is open to other machines, and loopback if none is.
+    /// A node that joins from another port of loopback than the default one is `rumormq-PORT@HOST`.
     pub fn node_name(&self) -> Result<NodeName, ConfigError> {
         if let Some(name) = &self.node {
             return Ok(name.clone());
@@ -18,7 +20,12 @@ impl Config {
             true => cluster.to_string(),
             false => hostname::get().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default(),
         };
-        NodeName::parse(&format!("rumormq@{host}")).map_err(|_| ConfigError::HostName(host))
+        // A node that joins on loopback is not the only one of its machine.
+        let port = self.cluster.port();
+        let is_further =
+            cluster.is_loopback() && !self.join.is_empty() && ![0, DEFAULT_CLUSTER_PORT].contains(&port);
+        let suffix = if is_further { format!("-{port}") } else { String::new() };
+        NodeName::parse(&format!("rumormq{suffix}@{host}")).map_err(|_| ConfigError::HostName(host))
     }
 }
 

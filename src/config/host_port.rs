@@ -6,6 +6,9 @@ use std::str::FromStr;
 
 use crate::cluster::network::addresses::MDNS_SEED;
 
+/// The port on which a node listens for other nodes by default.
+pub(super) const DEFAULT_CLUSTER_PORT: u16 = 7883;
+
 /// `HOST:PORT`. HOST is a name or an address, and an IPv6 address is in brackets.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct HostPort {
@@ -32,6 +35,17 @@ impl HostPort {
             return Err(InvalidHostPort);
         }
         Ok(HostPort { host: host.to_owned(), port })
+    }
+
+    /// Reads the cluster address of another node. Without a port, it has the default one.
+    pub fn of_node(text: &str) -> Result<HostPort, InvalidHostPort> {
+        let in_brackets = text.strip_prefix('[').and_then(|it| it.strip_suffix(']'));
+        match in_brackets.unwrap_or(text) {
+            host if host.parse::<IpAddr>().is_ok() => HostPort::new(host, DEFAULT_CLUSTER_PORT),
+            // A number alone is a port without a host.
+            _ if text.contains(':') || text.parse::<u32>().is_ok() => text.parse(),
+            _ => HostPort::new(text, DEFAULT_CLUSTER_PORT),
+        }
     }
 
     /// Returns the entry of [`Config::join`](super::Config::join) that stands for the members which answer by mDNS.
@@ -81,6 +95,28 @@ impl fmt::Display for HostPort {
             true => write!(f, "[{}]:{}", self.host, self.port),
             false if *self == HostPort::mdns() => f.write_str(MDNS_SEED),
             false => write!(f, "{}:{}", self.host, self.port),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_without_a_port_has_the_default_one() {
+        for (text, expected) in [
+            ("pi", Some("pi:7883")),
+            ("pi:1", Some("pi:1")),
+            ("10.0.0.1", Some("10.0.0.1:7883")),
+            ("2001:db8::1", Some("[2001:db8::1]:7883")),
+            ("[::1]", Some("[::1]:7883")),
+            ("[::1]:2", Some("[::1]:2")),
+            ("7883", None),
+            ("pi:", None),
+            ("[pi]", None),
+        ] {
+            assert_eq!(HostPort::of_node(text).ok().map(|it| it.to_string()).as_deref(), expected, "{text}");
         }
     }
 }

@@ -111,7 +111,7 @@ pub struct Config {
     /// machine's name if that address is unspecified. If `data_dir` already has a node name, that name is used, and other
     /// nodes are told to connect to the current host.
     pub node: Option<NodeName>,
-    /// Members of the cluster to contact first. One live member is enough, and gossip finds the others. Empty: the node
+    /// Members of the cluster to contact first, each `HOST` or `HOST:PORT`. One live member is enough, and gossip finds the others. Empty: the node
     /// starts a cluster of its own, which other nodes may join. `mdns` stands for the members on the local network.
     pub join: Vec<HostPort>,
     /// Make a new cluster, unless `data_dir` has one. The node stores a unique name and a cookie there. From then on,
@@ -508,7 +508,7 @@ impl Default for Config {
             data_dir: None,
             in_memory: false,
             fsync: Fsync::default(),
-            cluster: loopback(7883),
+            cluster: loopback(host_port::DEFAULT_CLUSTER_PORT),
             mqtt: loopback(1883),
             mqtts: None,
             ws: None,

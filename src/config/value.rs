@@ -127,7 +127,11 @@ fn parse<T: FromStr>(text: &str, expected: &str) -> Result<T, String> {
 
 fn seed(text: &str) -> Result<HostPort, String> {
     let mdns = HostPort::mdns();
-    if text.eq_ignore_ascii_case(mdns.host()) { Ok(mdns) } else { parse_explained(text) }
+    if text.eq_ignore_ascii_case(mdns.host()) {
+        Ok(mdns)
+    } else {
+        HostPort::of_node(text).map_err(|error| format!("{text:?} is {error}"))
+    }
 }
 
 fn local_filter(text: &str) -> Result<TopicFilter, String> {

@@ -25,14 +25,15 @@ impl OwnAddresses {
         bound: [SocketAddr; 3],
     ) -> Result<OwnAddresses, ConfigError> {
         let explicit = [&config.advertise_cluster, &config.advertise_mqtt, &config.advertise_http];
-        // An invited node needs no host in its name, and has used its invitation by now.
-        let is_label = config.has_generated_name
-            || config.finds_members
-                && name.host().parse::<IpAddr>().is_err()
-                && resolve(&format!("{}:1", name.host()), bound[0])
-                    .await
-                    .is_none_or(|it| it.ip().is_loopback());
         let is_open = |at: usize| explicit[at].is_none() && bound[at].ip().is_unspecified();
+        // A node that listens on all addresses needs no host in its name. Many machines resolve their own name to loopback, but a
+        // name that the operator has chosen may lead here on the other machines.
+        let is_label = config.has_generated_name
+            || (config.finds_members || is_open(0))
+                && name.host().parse::<IpAddr>().is_err()
+                && resolve(&format!("{}:1", name.host()), bound[0]).await.is_none_or(|it| {
+                    it.ip().is_loopback() && (config.finds_members || config.node.is_none())
+                });
         let [cluster, mqtt, http] = [0, 1, 2].map(|at| match is_label && explicit[at].is_none() {
             true => Some(first_listener_address(bound[at]).to_string()),
             false => advertised(explicit[at].as_ref(), name, bound[at]).map(|it| it.to_string()),

@@ -1,5 +1,6 @@
 //! Keeps the data directory up to date. It is read and written before the node starts, and written again after changes.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -43,25 +44,37 @@ pub(super) struct StartIdentity {
 }
 
 impl StartIdentity {
-    /// Opens the data directory, if one is configured, and records the new start in it. With `is_default`, the
-    /// name that the directory has takes the place of `node`.
-    pub(super) async fn begin(
-        path: Option<PathBuf>,
-        node: &NodeName,
-        is_default: bool,
-    ) -> Result<StartIdentity, StoreError> {
+    /// Opens the data directory, if one is configured, and records the new start in it. Unless `config` has a name, the
+    /// one that the directory has takes the place of `node`.
+    pub(super) async fn begin(config: &Config, node: &NodeName) -> Result<StartIdentity, StoreError> {
+        let (path, is_default) = (config.data_dir.clone(), config.node.is_none());
+        let meets_others = !config.join.is_empty() || !config.cluster.ip().is_loopback();
         let node = node.clone();
         match path {
             None => {
                 Ok(StartIdentity { identity: StartIdentity::next_stored_identity(node, None), dir: None })
             }
-            Some(path) => blocking(move || StartIdentity::from(path, node, is_default)).await,
+            Some(path) => blocking(move || StartIdentity::from(path, node, is_default, meets_others)).await,
         }
     }
 
-    fn from(path: PathBuf, node: NodeName, is_default: bool) -> Result<StartIdentity, StoreError> {
+    fn from(
+        path: PathBuf,
+        node: NodeName,
+        is_default: bool,
+        meets_others: bool,
+    ) -> Result<StartIdentity, StoreError> {
         let dir = DataDir::open(&path)?;
-        let former = load(&dir)?;
+        let mut former = load(&dir)?;
+        // A changed host name alone is no reason for another name, but loopback is the host of every machine.
+        let is_on_loopback =
+            |it: &StoredIdentity| it.node.host().parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
+        if let Some(former) = former
+            .as_mut()
+            .filter(|it| has_provisional_name(it) && (!is_default || meets_others && is_on_loopback(it)))
+        {
+            former.node = node.clone();
+        }
         if let Some(former) = former.as_ref().filter(|former| former.node != node && !is_default) {
             let (owner, node) = (former.node.to_string(), node.to_string());
             return Err(StoreError::OtherNode { path, owner, node });
@@ -116,6 +129,11 @@ impl StartIdentity {
             last_run,
         }
     }
+}
+
+/// Returns whether a node has only run alone, and under its default name. No other node knows that name, so it may change.
+pub(super) fn has_provisional_name(identity: &StoredIdentity) -> bool {
+    identity.has_run_only_alone() && identity.node.as_str().starts_with("rumormq@")
 }
 
 /// Reads the identity of an earlier start, and reports a damaged one.

@@ -282,7 +282,7 @@ impl Node {
                 "this node keeps nothing on disk, so a restart loses acknowledged messages: set data_dir, or in_memory if that is intended"
             ),
         }
-        let mut start = StartIdentity::begin(config.data_dir.clone(), &name, config.node.is_none()).await?;
+        let mut start = StartIdentity::begin(&config, &name).await?;
         let hosts = own_hosts(&name, config.advertise_http.as_ref());
         let name = start.identity.node.clone();
         let authentication = AuthenticationServices::start(&config);
@@ -342,6 +342,9 @@ impl Node {
         }
         cluster.context.clock.note_restored(downtime.put_off);
         broker.histories.note_unconfirmed_downtime(downtime.unconfirmed);
+        if awaits_cluster && start.identity.has_run_only_alone() {
+            preflight::warn_of_own_access_decisions(&broker);
+        }
         let (bridges, common_bridges, bridge_states) = Bridges::new(
             &broker,
             &config.bridge,

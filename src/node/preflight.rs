@@ -54,6 +54,20 @@ pub(super) fn warn_of_likely_config_mistakes(config: &Config, broker: &Broker) {
     }
 }
 
+/// Warns that a node which has run alone takes its users, operators and configuration into the cluster of its seeds.
+pub(super) fn warn_of_own_access_decisions(broker: &Broker) {
+    let mut keys = broker.tables.backup_keys();
+    keys.retain(|key| broker.tables.export(key).is_some());
+    if !keys.is_empty() {
+        let (count, first) = (keys.len(), &keys[..keys.len().min(20)]);
+        tracing::warn!(
+            count,
+            ?first,
+            "this node has run alone, and with --join its users, operators and configuration count for the whole cluster: review them; an invitation leaves them out"
+        );
+    }
+}
+
 /// Returns the faults in the files of the node's own bridges.
 pub(super) fn unusable_bridges(config: &Config) -> impl Iterator<Item = StartError> {
     config

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Incarnation, IncarnationId};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::entries::{for_each_decoded_entry, write};
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
@@ -32,16 +32,20 @@ struct SaveBatchNumbersState {
 
 impl SaveBatchNumbers {
     /// Reads the last batch number of each earlier incarnation from the disk. Returns the latest of these incarnations.
+    /// They get the node's present `name`, which differs if the node has run alone under its default name.
     pub fn restore(
         &self,
         state: &StateFile,
+        name: Option<&NodeName>,
         unreadable: &mut usize,
     ) -> Result<Option<IncarnationId>, StoreError> {
         let SaveBatchNumbersState { restored, resends, .. } = &mut *self.0.lock();
         // A damaged disk may lack any batch. Its batch numbers are reset to 0, so that every replica counts as newer.
         *resends = !state.damage().is_empty();
         for_each_decoded_entry(state, LAST_SAVED_BATCH_TABLE, unreadable, |start, last: u64| {
-            restored.insert(postcard::from_bytes(start).ok()?, if *resends { 0 } else { last });
+            let mut start: IncarnationId = postcard::from_bytes(start).ok()?;
+            name.inspect(|name| start.name.clone_from(name));
+            restored.insert(start, if *resends { 0 } else { last });
             Some(())
         })?;
         Ok(restored.last_key_value().map(|(start, _)| start.clone()))

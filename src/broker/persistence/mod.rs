@@ -12,6 +12,7 @@
 //! messages out. It then stores the sessions, and the positions in other nodes' streams, as they were before these
 //! messages.
 
+mod access_decisions;
 mod batches;
 mod bundles;
 mod collecting;
@@ -51,6 +52,7 @@ use crate::cluster::host::WhenStored;
 use crate::custody::SessionStreamPosition;
 use crate::router::{MatchedReceivers, Router, ShareGroup};
 use crate::store::{StoreChanges, StoreTable};
+pub use access_decisions::AccessDecisions;
 use batches::SaveBatchNumbers;
 pub use durability_gate::SaveBatchWaiters;
 pub use entries::{decode_pair_or_default, write};

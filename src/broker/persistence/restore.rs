@@ -158,7 +158,11 @@ impl BrokerStorage {
         }
         drop(bundles);
 
-        let last_start = self.unsaved.batches.restore(state, unreadable)?;
+        let last_start = self.unsaved.batches.restore(
+            state,
+            self.context.cluster().map(|it| it.context.name_of_node()),
+            unreadable,
+        )?;
         self.restore_forwards(state, last_start.as_ref(), &messages, unreadable)?;
         self.restore_group_backlogs(state, &messages, unreadable, clocks)?;
         drop(messages);

@@ -125,6 +125,38 @@ impl ClusterTableSpec {
     }
 }
 
+/// The kind of a row, for a node that joins a cluster after it has run alone.
+pub enum AccessRowKind {
+    UserOrBan,
+    Revision,
+    /// Any other row that may grant a right, including those of unknown tables.
+    OtherDecision,
+    /// A row that grants nothing, such as a loss report.
+    Record,
+}
+
+impl AccessRowKind {
+    pub fn of(key: &str) -> AccessRowKind {
+        let is_in = |prefixes: &[&str]| prefixes.iter().any(|prefix| key.starts_with(prefix));
+        let records = [
+            queues::QUEUE_KEY_PREFIX,
+            team::AUDIT_KEY_PREFIX,
+            LossReport::PREFIX,
+            UnknownLoss::PREFIX,
+            TAKEOVER_RECORD_KEY_PREFIX,
+        ];
+        if is_in(&[users::USER_KEY_PREFIX, user_rights::USER_RIGHTS_KEY_PREFIX, bans::BAN_KEY_PREFIX]) {
+            AccessRowKind::UserOrBan
+        } else if is_in(&[revisions::CONFIG_REVISION_KEY_PREFIX]) {
+            AccessRowKind::Revision
+        } else if is_in(&records) {
+            AccessRowKind::Record
+        } else {
+            AccessRowKind::OtherDecision
+        }
+    }
+}
+
 impl ClusterTableRow<'_> {
     pub fn text(self) -> Option<String> {
         String::from_utf8(self.value.to_vec()).ok()

@@ -31,6 +31,7 @@ use crate::machine::clock;
 use crate::team::{OperatorsAndAuditLog, TeamEntry};
 pub use backup::{BackupKeyKind, UserOrBanRestoreError};
 pub use bans::BansFull;
+pub(super) use catalog::AccessRowKind;
 use catalog::{ClusterTableRow, ClusterTableSpec};
 pub use edges::{AddEdgeError, EdgeRights, UnrevokedEdge};
 pub use invitations::InvitationRecord;

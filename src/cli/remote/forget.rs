@@ -8,7 +8,7 @@ use clap::Args;
 use super::ask::print;
 use super::sites::SITES_API_PATH;
 use crate::admin::ForgetRefused;
-use crate::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, SitesView};
+use crate::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, OverviewView, SitesView};
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 
@@ -18,7 +18,7 @@ const FORGET_WAIT_SECS_MAX: u32 = 3600;
 /// Arguments of `rumormq forget`.
 #[derive(Debug, Args)]
 pub(in crate::cli) struct ForgetNodeArgs {
-    /// The member's name, as `rumormq nodes` shows it; the part before the @ is enough if it is unique
+    /// The member's name, as `rumormq nodes` shows it; the part before or after the @ is enough if it is unique
     #[arg(value_name = "NODE", required_unless_present = "site")]
     member: Option<String>,
     /// Forget all nodes of this other site
@@ -47,17 +47,22 @@ impl ForgetNodeArgs {
         }
     }
 
-    /// Returns the name of the member that a name without a host stands for. Any other name stays as it is.
+    /// Returns the name of the member that a short name stands for. Any other name stays as it is.
     fn whole_name(&self, given: &str) -> Result<String, CommandFailure> {
         if given.contains('@') {
             return Ok(given.to_owned());
         }
         let ClusterView { members, .. } = parse_api_response(&self.client.ask("/api/v1/cluster", &[])?)?;
-        let names = members.into_iter().filter(|it| it.state != MemberState::Left).map(|it| it.name);
-        let found = BTreeSet::from_iter(names.filter(|name| name.split('@').next() == Some(given)));
-        match &Vec::from_iter(found)[..] {
+        let nodes = match given.ends_with(')') {
+            true => parse_api_response::<OverviewView>(&self.client.ask("/api/v1/overview", &[])?)?.nodes,
+            false => Vec::new(),
+        };
+        let address = |name: &str| nodes.iter().find(|it| it.name == name)?.address.as_deref();
+        let present = members.iter().filter(|it| it.state != MemberState::Left);
+        let names = Vec::from_iter(present.map(|it| (it.name.as_str(), address(&it.name))));
+        match &Vec::from_iter(members_shown_as(given, &names))[..] {
             [] => Ok(given.to_owned()),
-            [name] => Ok(name.clone()),
+            [name] => Ok((*name).to_owned()),
             names => Err(CommandFailure::Usage(format!(
                 "{given} may be {}: give the whole name",
                 names.join(" or ")
@@ -100,5 +105,45 @@ impl ForgetNodeArgs {
              run the command again if the node that you have asked restarts first"
         };
         print(&format!("{node} is forgotten{when}"))
+    }
+}
+
+/// Returns the members, given with their addresses, that a display may show as `given`: by one part of the name, or like the console
+/// as `PART (OTHER_PART)` or `PART (ADDRESS)`.
+fn members_shown_as<'a>(given: &str, members: &[(&'a str, Option<&str>)]) -> BTreeSet<&'a str> {
+    let (label, detail) = match given.strip_suffix(')').and_then(|it| it.split_once(" (")) {
+        Some((label, detail)) => (label, Some(detail)),
+        None => (given, None),
+    };
+    let is_meant = |(name, address): &&(&str, Option<&str>)| {
+        let is_part = |part: &str| name.split('@').any(|it| it == part);
+        is_part(label) && detail.is_none_or(|it| is_part(it) || *address == Some(it))
+    };
+    members.iter().filter(is_meant).map(|(name, _)| *name).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_member_is_found_by_each_form_of_its_name() {
+        let members = [
+            ("n414f9004@r3", None),
+            ("n00000001@pi", Some("192.0.2.1:7883")),
+            ("n00000002@pi", None),
+            ("a@h", None),
+        ];
+        for (given, expected) in [
+            ("r3", &["n414f9004@r3"][..]),
+            ("n414f9004", &["n414f9004@r3"]),
+            ("a", &["a@h"]),
+            ("pi", &["n00000001@pi", "n00000002@pi"]),
+            ("pi (192.0.2.1:7883)", &["n00000001@pi"]),
+            ("pi (n00000002)", &["n00000002@pi"]),
+            ("r", &[]),
+        ] {
+            assert_eq!(Vec::from_iter(members_shown_as(given, &members)), expected, "{given}");
+        }
     }
 }

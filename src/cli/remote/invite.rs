@@ -39,7 +39,7 @@ pub(in crate::cli) struct InviteArgs {
     #[arg(long)]
     image: bool,
     /// An address at which new nodes reach a member, instead of the addresses that the node knows; may be repeated
-    #[arg(long, value_name = "HOST:PORT", value_delimiter = ',')]
+    #[arg(long, value_name = "HOST[:PORT]", value_delimiter = ',', value_parser = HostPort::of_node)]
     address: Vec<HostPort>,
     #[command(flatten)]
     client: ApiClient,

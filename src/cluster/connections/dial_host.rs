@@ -16,7 +16,7 @@ use crate::cluster::network::dialer::DialOutcome;
 use crate::cluster::network::link::{Accepts, LinkError, LinkHello, UnauthenticatedConnection};
 use crate::cluster::network::link_state::{FAST, LinkTransport, UNMEASURED_PATH_ROUND_TRIP};
 use crate::cluster::sites::SiteName;
-use crate::cluster::transport::{Dial, DialPlan};
+use crate::cluster::transport::{Dial, DialPlan, advice_for_failed_connect, advice_for_link_refusal};
 use crate::cluster::wan_link::WanLink;
 use crate::machine::{SimulatedFuture, socket, spawn_in};
 
@@ -36,7 +36,11 @@ const PARALLEL_QUIC_SWITCH_DIALS_MAX: usize = 5;
 pub async fn dial_host(cluster: &Arc<Cluster>, host: &str, turn: usize) -> DialOutcome {
     let mut addresses = match resolve(host).await {
         Ok(found) => found,
-        Err(reason) => return DialOutcome::Failed(format!("the name cannot be resolved: {reason}")),
+        Err(reason) => {
+            return DialOutcome::Failed(format!(
+                "the name cannot be resolved: {reason}; give --join an address, or correct the name"
+            ));
+        }
     };
     let own = own_addresses(cluster);
     let mut itself = addresses.iter().any(|address| own.contains(address));
@@ -237,14 +241,18 @@ pub(super) async fn run_dialed_connection(
             let outcome = match &result {
                 Ok(()) | Err(LinkError::Superseded) => DialOutcome::Linked,
                 Err(LinkError::Itself) => DialOutcome::Itself,
-                Err(error) => DialOutcome::Failed(error.to_string()),
+                Err(error) => {
+                    let advice = advice_for_link_refusal(error)
+                        .unwrap_or("check that --join names the cluster address (port 7883) of a node, and see that node's log");
+                    DialOutcome::Failed(format!("{error}; {advice}"))
+                }
             };
             cluster.transport.handle_link_end(address, true, result);
             outcome
         }
         Err(error) => {
             tracing::debug!(%address, %error, "cannot reach");
-            DialOutcome::Failed(error.to_string())
+            DialOutcome::Failed(format!("{error}; {}", advice_for_failed_connect(&error, address)))
         }
     }
 }

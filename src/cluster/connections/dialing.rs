@@ -123,7 +123,7 @@ impl DialTimers {
         spawn(async move {
             let outcome = match &*seed {
                 MDNS_SEED => DialOutcome::Failed(
-                    "no node with this cookie has answered on the local network".to_owned(),
+                    "no node with this cookie has answered on the local network; start a second node, or give --join the address of a member".to_owned(),
                 ),
                 host => dial_host(&cluster, host, turn).await,
             };

@@ -88,7 +88,7 @@ impl ClusterTransport {
                     let counts = !self.context.config.addressing.discovers
                         || log.note_and_check_persistent(address.ip(), now);
                     if counts && log.is_news(address, dialled, reason, now) {
-                        tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice_for_link_refusal(reason));
+                        tracing::warn!(%address, dialled, %error, reason, "peer turned away: {}", advice_for_link_refusal(&error).unwrap_or_default());
                     } else {
                         tracing::debug!(%address, dialled, %error, "peer turned away again");
                     }

@@ -52,6 +52,7 @@ use link_demand::DirectLinkDemand;
 pub use locator::NodeAddressTracker;
 pub use refusal_log::LinkConfigConflict;
 use refusal_log::RefusalLog;
+pub(crate) use refusal_log::{advice_for_failed_connect, advice_for_link_refusal};
 use secrets::LinkSecrets;
 pub use secrets::SecretsError;
 

@@ -1,11 +1,13 @@
 //! Limits the warnings about refused peers. They try again every few seconds. The log gets one warning a minute, and
 //! the counter counts every attempt.
 
+use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
+use crate::cluster::network::link::{HandshakeError, LinkError, PreambleError};
 use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Time between two warnings about the same peer and reason.
@@ -105,12 +107,24 @@ impl RefusalLog {
 }
 
 /// Returns what an operator can do about a peer that is refused for this reason.
-pub(super) fn advice_for_link_refusal(reason: &str) -> &'static str {
-    match reason {
-        "link_wrong_key" => {
-            "give both nodes the same cookie (--cookie-file), or a new invitation to the node that has missed a change"
+pub(crate) fn advice_for_link_refusal(error: &LinkError) -> Option<&'static str> {
+    Some(match error.rejection()? {
+        _ if matches!(error, LinkError::Handshake(HandshakeError::Preamble(PreambleError::PeerSeals))) => {
+            "run `rumormq invite` on the peer, and start this node with --invite-file FILE; or give all nodes a cookie"
         }
-        "link_mode" => "give all nodes a cookie and TLS between nodes, or none of them",
+        _ if matches!(
+            error,
+            LinkError::Handshake(HandshakeError::Preamble(PreambleError::PeerDoesNotSeal))
+        ) =>
+        {
+            "run `rumormq invite` here, and start the peer with --invite-file FILE; or give all nodes a cookie"
+        }
+        "link_wrong_key" => {
+            "give both nodes the same cookie (--cookie-file), or run `rumormq invite` on a member and start the other node with --invite-file FILE"
+        }
+        "link_mode" => {
+            "give all nodes certificates for TLS between nodes (--cluster-tls-...), or none of them"
+        }
         "link_tls" => "check the certificates and authorities of both nodes (--cluster-tls-...)",
         "link_other_node" => "give the peer a certificate for its own name",
         "link_other_cluster" => "give both the same --cluster-name, or remove one from the other's --join",
@@ -124,6 +138,22 @@ pub(super) fn advice_for_link_refusal(reason: &str) -> &'static str {
         }
         // The remaining reasons mean that the peer does not speak the cluster protocol.
         _ => "check what connects to the cluster port, and that --join names one, not a port for clients",
+    })
+}
+
+/// Returns what an operator can do about a seed to which no connection opens.
+pub(crate) fn advice_for_failed_connect(error: &io::Error, address: SocketAddr) -> &'static str {
+    match error.kind() {
+        io::ErrorKind::ConnectionRefused if address.ip().is_loopback() => {
+            "start that node, or check that --join names its cluster address"
+        }
+        io::ErrorKind::ConnectionRefused => {
+            "no node runs there, or it listens only on loopback, as it does by default: start it with --new-cluster, run \
+             `rumormq invite` there, and start this node with --invite-file FILE"
+        }
+        _ => {
+            "check that --join names a machine that runs, and that firewalls let TCP and UDP through to its cluster port"
+        }
     }
 }
 

@@ -12,6 +12,7 @@ use rumormq_gossip::NodeName;
 use super::cookies::{CookieList, Cookies};
 use super::exchange::{JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
+use super::newcomer::set_access_decisions_aside;
 use super::redemption::{InvitationRedeemError, redeem};
 use crate::access::token_text::{digest, new_secret};
 use crate::cluster::network::addresses::MDNS_SEED;
@@ -145,13 +146,22 @@ impl EnrolmentFiles {
         }
         let dir = self.dir.clone();
         let nonce = blocking(move || stored_nonce(&dir)).await?;
-        let founded_ms = self.identity.as_ref().and_then(|it| it.founded_ms);
+        let was_invited = self.membership.as_ref().is_some_and(|it| it.invitation.is_some());
+        let has_run_alone =
+            !was_invited && self.identity.as_ref().is_some_and(StoredIdentity::has_run_only_alone);
+        let founded_ms = self.identity.as_ref().and_then(|it| it.founded_ms).filter(|_| !has_run_alone);
         let request = JoinRequest { node: self.name(config, &nonce)?, nonce, founded_ms };
         // The members may have other addresses by now.
         invitation.addresses.extend(config.join.iter().map(ToString::to_string).filter(|it| it != MDNS_SEED));
         let patience = if is_member { config.join_grace } else { Duration::MAX };
         let welcome = match redeem(&invitation, &request, patience).await {
             Ok(welcome) => welcome,
+            Err(InvitationRedeemError::Undecided(reasons)) if has_run_alone => {
+                return failed(format!(
+                    "no member has answered, so restart this node when one runs: {}",
+                    reasons.join("; ")
+                ));
+            }
             // The others may be waiting for this member in the same way.
             Err(InvitationRedeemError::Undecided(_)) => {
                 self.open = Some(UnredeemedInvitation(invitation, request));
@@ -163,6 +173,16 @@ impl EnrolmentFiles {
             Err(error) => return failed(error.to_string()),
         };
         let cookies = CookieList::new(welcome.cookies).map_err(|error| mistake("--invite-file", error))?;
+        if has_run_alone {
+            let (dir, identity) = (self.dir.clone(), self.identity.clone());
+            blocking(move || {
+                set_access_decisions_aside(&dir)?;
+                identity
+                    .iter()
+                    .try_for_each(|it| dir.save_identity(&StoredIdentity { founded_ms: None, ..it.clone() }))
+            })
+            .await?;
+        }
         let stored =
             StoredMembership { node: request.node, cluster_name, invitation: id, seed: Some(welcome.seed) };
         self.save(stored, Some(cookies)).await?;
@@ -170,9 +190,11 @@ impl EnrolmentFiles {
         Ok(true)
     }
 
-    /// Returns the name that the directory or the operator gives, or else one that follows from `random`.
+    /// Returns the name that the directory or the operator gives, or else one that follows from `random`. The default name of a
+    /// node that has run alone does not count, because other nodes may have it, too.
     fn name(&self, config: &Config, random: &str) -> Result<NodeName, StoreError> {
-        match (self.identity.as_ref().map(|it| &it.node), config.node.as_ref()) {
+        let stored = self.identity.as_ref().filter(|it| !identity_file::has_provisional_name(it));
+        match (stored.map(|it| &it.node), config.node.as_ref()) {
             (Some(owner), Some(node)) if owner != node => {
                 let (path, owner, node) = (self.dir.path().to_owned(), owner.to_string(), node.to_string());
                 Err(StoreError::OtherNode { path, owner, node })

@@ -49,7 +49,7 @@ pub(super) enum JoinRefusal {
     #[error("the invitation is used already: make a new one with `rumormq invite`")]
     Used,
     #[error(
-        "the data directory belongs to another cluster, and keeps its data: remove --invite-file, or give an empty \
+        "the data directory belongs to another cluster of several nodes, and keeps its data: remove --invite-file, or give an empty \
          --data-dir; `rumormq export` and `rumormq import backup` move the data"
     )]
     OtherCluster,

@@ -6,6 +6,7 @@
 //! | module | where | job |
 //! |---|---|---|
 //! | `enrolment` | new node | prepares the data directory before the node starts |
+//! | `newcomer` | new node | sets aside the users and the configuration of a node that has run alone |
 //! | `redemption` | new node | finds a member that honours the invitation |
 //! | `inviter` | member | makes, lists, revokes and honours invitations |
 //! | `rotation` | member | takes all nodes through the steps to a new cookie |
@@ -27,6 +28,7 @@ mod enrolment;
 mod exchange;
 mod invitation;
 mod inviter;
+mod newcomer;
 mod redemption;
 mod rotation;
 

@@ -8,7 +8,7 @@ use std::process::Command;
 
 use rumormq::access::token_text;
 use rumormq::cluster::network::link::{LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN};
-use rumormq::codec::packet::Connect;
+use rumormq::codec::packet::{Connect, Publish};
 use support::client::{Client, Q1, connect, lasting, options, publish, tcp};
 use support::directory::Directory;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, released};
@@ -125,13 +125,101 @@ fn a_refusal_names_its_reason() {
     is_refused(Launch::unnamed().flag("--new-cluster", "true"), "give --data-dir");
 
     let (valid, mut other) = (asks(&a, "invite").0, first(&files, "other"));
-    let identity = || fs::read_to_string(files.path("other/identity")).unwrap();
-    awaits("its cluster is founded", PATIENCE, || !identity().contains(r#""founded_ms": null"#));
+    let member = invited(&files, "other-member", &asks(&other, "invite").0).start();
+    await_converged(&[&other, &member]);
     stop(&mut other);
     is_refused(invited(&files, "other", &valid), "belongs to another cluster");
     assert_ne!(cookie(&files, "other"), cookie(&files, "a"));
     let _b = invited(&files, "b", &valid).start();
     is_refused(invited(&files, "c", &valid), "used already");
+}
+
+/// Leaves a persistent session with a message, and a retained message, on a node that has the user alice.
+fn leave_messages(node: &Process) {
+    let mut reader = Client::connect(node.mqtt_addr(), alice("reader"));
+    reader.subscribes(&[("t", options(Q1))], "0x01");
+    reader.disconnects();
+    let mut writer = Client::connect(node.mqtt_addr(), alice("writer"));
+    writer.publishes(publish(1, Q1, "t", "waits"));
+    writer.publishes(Publish { retain: true, ..publish(2, Q1, "r", "stays") });
+}
+
+#[track_caller]
+fn has_messages(node: &Process) {
+    let mut reader = Client::connect(node.mqtt_addr(), alice("reader"));
+    assert!(reader.frame().expect("a message").bytes().ends_with(b"waits"));
+    let mut late = Client::connect(node.mqtt_addr(), alice("late"));
+    late.subscribes(&[("r", options(Q1))], "0x01");
+    assert!(late.frame().expect("a message").bytes().ends_with(b"stays"));
+}
+
+#[test]
+fn a_node_that_has_run_alone_joins_with_its_messages_and_without_its_users() {
+    let files = Directory::new("invite-alone");
+    let no_users = files.write("passwords", "");
+    for (dir, flag, value) in [("plain", "--password-file", &*no_users), ("founder", "--new-cluster", "true")]
+    {
+        let mut alone = launch(&files, dir).flag(flag, value).start();
+        for command in ["users add alice", "users add mallory", "users add bob", "users remove bob"] {
+            asks(&alone, command);
+        }
+        asks(&alone, &format!("apply {}", files.write("own.toml", "[limits]\nmax_inflight = 7\n")));
+        leave_messages(&alone);
+        stop(&mut alone);
+
+        // The cluster is the younger of the two.
+        let a = first(&files, &format!("{dir}-cluster"));
+        asks(&a, "users add alice");
+        asks(&a, "users add bob");
+        Client::connect(a.mqtt_addr(), alice("early")).publishes(publish(1, Q1, "other", "x"));
+        let mut b = invited(&files, dir, &asks(&a, "invite").0).start();
+        await_converged(&[&a, &b]);
+        assert!(!b.name().starts_with("rumormq@"), "{}", b.name());
+        stop(&mut b);
+        b.restart();
+        await_converged(&[&a, &b]);
+        has_messages(&a);
+        let users = asks(&a, "users list").0;
+        assert!(users.contains("bob") && !users.contains("mallory"), "{users}");
+        assert!(!a.page("/api/v1/config").contains("max_inflight = 7"));
+        assert!([&a, &b].iter().all(|node| !asks(node, "backlogs --json").0.contains("unjoined")));
+        assert!(
+            fs::read_to_string(files.path(&format!("{dir}/before-joining.toml")))
+                .unwrap()
+                .contains("max_inflight = 7")
+        );
+        asks(&a, &format!("import backup {}", files.path(&format!("{dir}/before-joining.backup"))));
+        Client::connect(a.mqtt_addr(), Connect { username: Some("mallory"), ..alice("m") });
+    }
+}
+
+#[test]
+fn a_node_that_has_run_alone_makes_a_cluster_under_a_name_of_its_own() {
+    let files = Directory::new("invite-founder");
+    let mut alone = launch(&files, "a").flag("--password-file", &files.write("passwords", "")).start();
+    assert_eq!(alone.name(), "rumormq@127.0.0.1");
+    asks(&alone, "users add alice");
+    leave_messages(&alone);
+    stop(&mut alone);
+    let a = first(&files, "a");
+    assert!(!a.name().starts_with("rumormq@"), "{}", a.name());
+    let b = invited(&files, "b", &asks(&a, "invite").0).start();
+    await_converged(&[&a, &b]);
+    has_messages(&b);
+
+    // The displays show a generated name by its host, which both nodes have here.
+    let (http, host) = (a.http_addr().to_string(), b.name().split_once('@').unwrap().1);
+    assert!(says(&["forget", host, "--http", &http], &[]).contains("give the whole name"));
+}
+
+#[test]
+fn nodes_of_one_machine_that_have_run_alone_join_without_names() {
+    let files = Directory::new("join-unnamed");
+    let a = launch(&files, "a").start();
+    let mut b = launch(&files, "b").start();
+    stop(&mut b);
+    b.restart_with(|launch| launch.join(a.cluster_addr()));
+    await_converged(&[&a, &b]);
 }
 
 #[test]

@@ -276,6 +276,43 @@ fn a_cookie_on_one_node_only() {
     warns(&other, &["peer turned away", "give all nodes a cookie"]);
 }
 
+#[test]
+fn a_seed_that_admits_only_by_invitation() {
+    let files = Directory::new("mistake-invitation");
+    let one = Launch::new("n1").flag("--data-dir", &files.path("n1")).flag("--new-cluster", "true").start();
+    let other = Launch::new("n2").join(one.cluster_addr()).flag("--join-grace", "1s").start_waiting();
+    warns(
+        &other,
+        &["no seed has led to a cluster", "the peer has a cookie", "run `rumormq invite` on the peer"],
+    );
+}
+
+#[test]
+#[ignore = "needs root"]
+fn a_seed_that_listens_only_on_loopback() {
+    let Some(network) = Network::new() else { return };
+    let hosts = [(); 2].map(|()| network.host());
+    let _one = Launch::within(&hosts[0], "n1").cluster_addr(at("127.0.0.1:7883")).start();
+    let seed = hosts[0].address().to_string();
+    let other =
+        Launch::within(&hosts[1], "n2").cookie(COOKIE).flag("--join", &seed).flag("--join-grace", "1s");
+    warns(&other.start_waiting(), &[&format!("seed {seed}:7883"), "only on loopback", "`rumormq invite`"]);
+}
+
+#[test]
+#[ignore = "needs root"]
+fn a_host_name_that_does_not_resolve_is_no_mistake() {
+    let Some(network) = Network::new() else { return };
+    let hosts = [(); 2].map(|()| network.host());
+    let named = Launch::within(&hosts[0], "n1").named("n1@no-such-host.invalid");
+    let one = named.cookie(COOKIE).cluster_addr(at("[::]:7883")).start();
+    let two = Launch::within(&hosts[1], "n2")
+        .cookie(COOKIE)
+        .flag("--join", &hosts[0].address().to_string())
+        .start();
+    support::processes::await_converged(&[&one, &two]);
+}
+
 // Certificates.
 
 #[test]

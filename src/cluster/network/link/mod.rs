@@ -34,7 +34,7 @@ pub use handshake::{
 pub use hello::{AdvertisedAddresses, LinkHello, ProtocolRange, SUPPORTED_PROTOCOLS};
 pub use loss_probes::{LossProbeBudget, TailLossProbes};
 pub use pings::{LinkPingState, PingVerdict};
-pub use preamble::LinkSecurityPreamble;
+pub use preamble::{LinkSecurityPreamble, PreambleError};
 pub use secure::{
     NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, RecordOpener, RecordSealer, SecureChannel, prologue,
     respond_to_noise_handshake,

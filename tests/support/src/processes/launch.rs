@@ -100,6 +100,12 @@ impl Launch {
         Launch { name: name.to_owned(), ..self }
     }
 
+    /// Gives the node another name, and no address to advertise.
+    #[must_use]
+    pub fn named(self, name: &str) -> Launch {
+        Launch { name: name.to_owned(), ..self }
+    }
+
     /// Removes all seeds that were given before.
     #[must_use]
     pub fn without_seeds(mut self) -> Launch {
