@@ -25,7 +25,6 @@ mod not_toml;
 mod setting;
 mod settings;
 mod sources;
-mod state_home;
 mod table_edit;
 #[cfg(test)]
 mod tests;

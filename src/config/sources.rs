@@ -1,5 +1,7 @@
 //! The sources of values, and their precedence.
 
+mod state_home;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 

@@ -6,8 +6,8 @@
 use std::net::{Ipv4Addr, Ipv6Addr};
 use std::path::{Path, PathBuf};
 
-use super::validate::invalid_field_error;
-use super::{Config, ConfigError, Origin};
+use crate::config::validate::invalid_field_error;
+use crate::config::{Config, ConfigError, Origin};
 
 impl Config {
     /// Returns the directory that `rumormq run` uses for these settings if it is given none. It is in `$STATE_DIRECTORY`, else in
