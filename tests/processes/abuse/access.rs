@@ -101,7 +101,11 @@ fn gossip_that_is_replayed_or_forged() {
     let recorder = UdpSocket::bind("127.0.0.1:0").expect("a port");
     recorder.set_read_timeout(Some(PATIENCE)).expect("a timeout");
     let seed = recorder.local_addr().expect("bound");
-    let stranger = Launch::new("n2").cookie(COOKIE).flag("--join-grace", "100ms").join(seed).start_waiting();
+    // A node that waits for its cluster sends no gossip, so this one founds its own.
+    let files = Directory::new("abuse-gossip");
+    let stranger =
+        Launch::new("n2").cookie(COOKIE).flag("--new-cluster", "true").flag("--data-dir", &files.path("n2"));
+    let stranger = stranger.flag("--join-grace", "100ms").join(seed).start();
     let mut datagram = [0; 2048];
     let length = recorder.recv(&mut datagram).expect("it looks for its cluster");
     drop(stranger);

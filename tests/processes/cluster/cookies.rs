@@ -100,7 +100,9 @@ fn cookies_rotate_without_downtime() {
     // A node with only the old cookie is refused, and both ends log that once.
     let file = directory.write("n4", &[OLD]);
     let outside = Launch::new("n4").flag("--cookie-file", &file).flag("--join-grace", "300ms");
-    let outside = outside.join(one.cluster_addr()).start_waiting();
+    // A node that waits for its cluster sends no gossip, so this one founds its own.
+    let outside = outside.flag("--new-cluster", "true").flag("--data-dir", &format!("{file}.data"));
+    let outside = outside.join(one.cluster_addr()).start();
     awaits("it tries again", PATIENCE, || outside.rejected("link_wrong_key") >= 3.0);
     assert!(one.rejected("link_wrong_key") >= 2.0 && one.rejected("wrong_key") > 0.0);
     let is_warning = |line: &&str| line.contains(" WARN ") && line.contains("peer turned away:");

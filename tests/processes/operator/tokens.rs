@@ -16,8 +16,10 @@ const SECRET: &[u8] = b"a secret of thirty-two bytes, ok";
 
 fn is_let_in(node: &Process, token: &str) -> bool {
     let connect = Connect { username: Some("any"), password: Some(token.as_bytes()), ..connect("c") };
-    let frame = Client::start(node.mqtt_addr(), connect).frame().expect("CONNACK");
-    matches!(frame.packet(), Packet::ConnAck(connack) if connack.reason == ReasonCode::Success)
+    let frame = Client::start(node.mqtt_addr(), connect).frame();
+    frame.is_some_and(
+        |it| matches!(it.packet(), Packet::ConnAck(connack) if connack.reason == ReasonCode::Success),
+    )
 }
 
 /// Returns a token of `alice` that names this key.
