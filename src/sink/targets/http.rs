@@ -200,9 +200,8 @@ impl SinkTarget for Webhook {
             HttpBodyFormat::Array => [&b"["[..], &bodies.join(&b','), b"]"].concat(),
             HttpBodyFormat::Lines => [&bodies.join(&b'\n')[..], b"\n"].concat(),
             HttpBodyFormat::Row => {
-                self.service.headers.extend(
-                    id.to_string().parse().ok().map(|id| (HeaderName::from_static("idempotency-key"), id)),
-                );
+                let key = id.to_string().parse().map_err(TargetUnavailable::because)?;
+                self.service.headers.insert("idempotency-key", key);
                 bodies.concat()
             }
         };

@@ -172,3 +172,18 @@ def test_the_recipe_for_clickhouse_stores_the_present_and_sorts_out_bad_rows(sta
     assert node.await_empty("s")["dead_letters"] == 2
     present = session.query("SELECT n FROM air WHERE abs(now() - toDateTime(timestamp)) < 3600 SETTINGS max_threads = 1")
     assert str(present).split() == list("0245")
+
+
+def test_each_request_has_each_header_once_and_the_key_of_its_row(stand):
+    requests = []
+    port = stand.serve(lambda request, body: requests.append((request.headers, json.loads(body))) or TAKEN)
+    (stand.directory / "headers").write_text("X-Key: a\n")
+    target = f'http = "http://127.0.0.1:{port}"\nformat = "row"\nheader_file = "{stand.directory}/headers"'
+    node = Node(stand, sink("s", target + '\nheaders = { Content-Type = "application/senml+json" }')).start()
+    node.publish("s", numbers(range(20)))
+    node.await_empty("s")
+    assert [row["n"] for _, row in requests] == list(range(20))
+    assert len({row["id"] for _, row in requests}) == 20
+    for headers, row in requests:
+        assert len(headers.keys()) == len(set(headers.keys())), headers
+        assert (headers["Idempotency-Key"], headers["Content-Type"]) == (row["id"], "application/senml+json")
