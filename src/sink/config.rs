@@ -10,11 +10,16 @@ use serde::Deserialize;
 use super::credentials::{
     SecretAccessPolicy, SinkCredentials, SinkSecretSource, literal_secrets, secret_references_in,
 };
+use super::delivery::SINK_BATCH_BYTES_MAX;
 use super::keys::{SinkTable, sink_target_kind};
 use super::targets::TargetConfig;
 use crate::cluster::sites::SiteHandshakeSettings;
 use crate::rules::{RuleConfig, Statement};
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
+
+/// The rows and bytes of a batch for InfluxDB. Version 3 answers once a second, when it flushes its log, also on the paths
+/// of the older versions. So one batch is all that a sink writes in a second. The server takes 10 MiB in a request.
+const INFLUX_BATCH: (usize, usize) = (20_000, 8 << 20);
 
 /// A table `[[sink]]`. A program makes one by deserializing such a table.
 #[derive(Clone, Deserialize)]
@@ -25,6 +30,8 @@ pub struct SinkConfig {
     /// The site whose nodes reach the target, unless all nodes do.
     site: Option<String>,
     pub(super) batch_rows: usize,
+    /// The most bytes of a batch with more than one row.
+    pub(super) batch_bytes: usize,
     pub(super) batch_wait: Duration,
     /// The longest time for one request.
     pub(super) timeout: Duration,
@@ -97,11 +104,15 @@ impl SinkConfig {
         }
         common.dead_letters.as_deref().map(|topic| check_topic("dead_letters", topic)).transpose()?;
         let batch_wait_ms = common.batch_wait_ms.unwrap_or(if kind == "republish" { 0 } else { 20 });
+        let (batch_rows, batch_bytes) =
+            if kind == "influxdb" { INFLUX_BATCH } else { (1000, SINK_BATCH_BYTES_MAX) };
+        let batch_rows = common.batch_rows.unwrap_or(batch_rows) as u64;
         Ok(SinkConfig {
             name: table.name.clone(),
             topics: common.topics.iter().flatten().map(|text| filter(text)).collect::<Result<_, _>>()?,
             site: common.site.clone(),
-            batch_rows: within("batch_rows", common.batch_rows.unwrap_or(1000) as u64, 1, 10_000)? as usize,
+            batch_rows: within("batch_rows", batch_rows, 1, 100_000)? as usize,
+            batch_bytes,
             batch_wait: Duration::from_millis(within("batch_wait_ms", batch_wait_ms, 0, 60_000)?),
             timeout: Duration::from_secs(within("timeout_secs", common.timeout_secs.unwrap_or(30), 1, 600)?),
             dead_letters: common.dead_letters.clone(),

@@ -23,7 +23,7 @@ use crate::sensitive::Sensitive;
 use crate::suspicion::CHEAP_RETRY_BACKOFF;
 use crate::topic::SubscriptionFilter;
 
-/// The most bytes of a batch with more than one row.
+/// The most bytes of a batch with more than one row, for most targets.
 pub(super) const SINK_BATCH_BYTES_MAX: usize = 1 << 20;
 /// The most orders of operators that wait for one sink.
 const PENDING_SINK_COMMANDS_MAX: usize = 8;
@@ -196,7 +196,7 @@ pub(super) async fn run(sink: Arc<Sink>) {
             continue;
         }
         let (target, purpose) = (sink.config_if_writing_directly(), request.purpose());
-        let bytes = if target.is_some() { SINK_BATCH_BYTES_MAX } else { courier.batch_bytes };
+        let bytes = target.as_ref().map_or(courier.batch_bytes, |it| it.batch_bytes);
         let stored = sink.read(request, batch_rows, bytes).await;
         let ruling = match (purpose, stored.first()) {
             (WritePurpose::Write, None) => {

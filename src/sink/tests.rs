@@ -180,7 +180,7 @@ fn mistakes_in_a_table_are_named() {
         (json!({"republish": "a/#"}), "no topic"),
         (json!({"republish": "$SYS/${a}"}), "cannot be below"),
         (json!({"republish": "a", "value": "{\"t\": ${t}}"}), "names one field"),
-        (json!({"republish": "a", "batch_rows": 0}), "from 1 to 10000"),
+        (json!({"republish": "a", "batch_rows": 0}), "from 1 to 100000"),
         (json!({"influxdb": "http://h"}), "needs database"),
         (json!({"influxdb": "http://h", "database": "d", "measurement": "#${a}"}), "not a plain name"),
     ] {

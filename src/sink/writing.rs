@@ -11,6 +11,8 @@ use crate::thin::SmallCodeSort;
 
 /// After this time, an attempt that needs many requests reports what is done.
 const SINK_PROGRESS_REPORT_AFTER: Duration = Duration::from_secs(1);
+/// After so many rows of a large batch, other tasks get their turn.
+const ROWS_ENCODED_PER_TURN: usize = 1000;
 
 /// A connection to a target.
 pub(super) trait SinkTarget: Send {
@@ -112,6 +114,9 @@ pub(super) async fn write_rows_until_failure<T: SinkTarget>(
     let (mut items, mut indexes, mut result) =
         (Vec::new(), Vec::new(), WriteAttemptOutcome { is_rehearsal, ..WriteAttemptOutcome::default() });
     for (index, row) in rows.iter().enumerate() {
+        if index > 0 && index % ROWS_ENCODED_PER_TURN == 0 {
+            tokio::task::yield_now().await;
+        }
         match target.encode(row) {
             Ok(item) => {
                 items.push(item);

@@ -4,7 +4,7 @@ use super::{Backlog, BacklogEntry};
 use crate::machine::clock::InstantWallConverter;
 pub use crate::unit::UNLIMITED;
 /// The size in bytes of a run: a group of backlog messages that leaves memory together. A small budget lowers it.
-const MESSAGE_RUN_BYTES: usize = 256 << 10;
+pub const MESSAGE_RUN_BYTES: usize = 256 << 10;
 /// The most bytes of messages that backlogs hold individually, outside of blocks. A starting node reads all of them,
 /// and they take more memory than blocks.
 const BYTES_OUTSIDE_BLOCKS_MAX: usize = 48 << 20;

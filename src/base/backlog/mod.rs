@@ -43,7 +43,7 @@ mod volume;
 
 pub use block_ref::BlockRef;
 pub use blocks::{BlockStore, UnusedBlock};
-pub use budget::{BacklogBudget, BacklogSize, BacklogUsage, Overflow, UNLIMITED};
+pub use budget::{BacklogBudget, BacklogSize, BacklogUsage, MESSAGE_RUN_BYTES, Overflow, UNLIMITED};
 pub use clock_steps::{CLOCK_STEP_MIN_MS, ClockStepDetector, ClockSteps, LateDowntime};
 pub use entries::{Backlog, BacklogEntry, BacklogItem, merge_entries_with_runs};
 pub use exit::{BacklogReceiver, BacklogRemovalReason, NoLongerOwedReason, trace_publish_identity};

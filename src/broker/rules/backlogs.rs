@@ -7,7 +7,9 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::RuleRunner;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason};
+use crate::backlog::{
+    BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MESSAGE_RUN_BYTES,
+};
 use crate::cluster::host::SharedMessage;
 use crate::custody::NodePhase;
 use crate::machine::clock::{self, InstantWallConverter};
@@ -70,8 +72,9 @@ impl RuleRunner {
         else {
             return Vec::new();
         };
-        let (blocks, window) =
-            (&self.context.blocks, 3 * self.context.blocks.budget().bytes_per_message_run());
+        // A small budget has smaller runs, and so gives smaller batches.
+        let (blocks, runs) = (&self.context.blocks, (bytes / MESSAGE_RUN_BYTES).max(3));
+        let window = runs * blocks.budget().bytes_per_message_run();
         let next_run = |backlog: &mut crate::backlog::Backlog<_>| {
             if from > 0 {
                 backlog.unload(|run| run.last() < from);
@@ -79,8 +82,11 @@ impl RuleRunner {
             backlog.poll_load(from, window)
         };
         let wanted = || cluster.shared.with_backlogs(|it| it.change(key, next_run));
-        for _ in 0..3 {
-            let Some(run) = wanted() else { break };
+        let mut loaded = 0;
+        while loaded < window
+            && let Some(run) = wanted()
+        {
+            loaded += run.bytes().max(1);
             self.context.handle_group_loaded(key, &blocks.load(run).await);
         }
         let mut taken = 0;

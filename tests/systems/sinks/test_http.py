@@ -10,9 +10,9 @@ import urllib.parse
 from pathlib import Path
 
 import pytest
-from kit.nodes import PORTS
+from kit.nodes import PORTS, until
 from servers import TARGET
-from stand import Node, numbers, sink
+from stand import PATIENCE, Node, numbers, sink
 
 pytestmark = pytest.mark.needs("openssl")
 
@@ -114,10 +114,31 @@ def test_lines_that_influxdb_names_cost_one_more_request(stand):
             return (400, json.dumps(refusal(bad)), {}) if bad else TAKEN
 
         target = f'influxdb = "http://127.0.0.1:{stand.serve(serve)}"\ndatabase = "d"\nversion = 3\nbatch_wait_ms = 60000'
-        node = Node(stand, sink("s", target)).start()
+        node = Node(stand, sink("s", target + "\nbatch_rows = 1000")).start()
         node.publish("s", numbers("x" if n % 100 == 50 else n for n in range(3000)))
         assert (node.await_empty("s")["dead_letters"], len(requests)) == (30, 6)
         assert points == {f"n={n}" for n in range(3000) if n % 100 != 50}
+
+
+def test_influxdb_3_gets_ten_thousand_rows_for_each_flush(stand):
+    flushed, requests = threading.Event(), []
+
+    def serve(_, body):
+        if not flushed.is_set():
+            return 503, "", {"Retry-After": "3600"}
+        requests.append([int(re.search(r"payload=\"(\d+)", line)[1]) for line in body.splitlines()])
+        return TAKEN
+
+    target = f'influxdb = "http://127.0.0.1:{stand.serve(serve)}"\ndatabase = "d"\nversion = 3'
+    node = Node(stand, f'[[sink]]\nname = "s"\ntopics = ["s"]\n{target}').start()
+    node.publish("s", range(36_000))
+    # After a restart the rows are on the disk alone.
+    node.node.end(politely=True)
+    flushed.set()
+    node.start()
+    until("all rows arrive", lambda: sum(map(len, requests)) >= 36_000, PATIENCE)
+    assert [n for request in requests for n in request] == list(range(36_000))
+    assert min(map(len, requests[:-1])) > 10_000
 
 
 def test_the_proxy_of_the_environment_is_obeyed_if_the_sink_says_so(stand):
