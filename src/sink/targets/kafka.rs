@@ -1,15 +1,18 @@
 //! A topic of Apache Kafka, by an idempotent producer that waits for all replicas.
+//!
+//! The library goes on with a partition after Kafka has refused one of its batches, or a part of one that it has split. So
+//! the sink sends in rounds. A round has one batch for each partition, which is small enough that Kafka takes it whole.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::path::Path;
 use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
-use krafka::admin::{AdminClient, DescribeTopicsOptions};
+use krafka::admin::{AdminClient, ConfigResource, DescribeConfigsOptions, DescribeTopicsOptions};
 use krafka::auth::{AuthConfig, TlsConfig};
 use krafka::error::ErrorCode;
-use krafka::producer::{Acks, Producer};
+use krafka::producer::{Acks, Producer, murmur2};
 use krafka::{CloseOptions, Compression, Kafka, KrafkaError, Record};
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
@@ -30,6 +33,12 @@ use crate::sink::writing::{
 const KAFKA_METADATA_TIMEOUT: Duration = Duration::from_secs(3);
 /// The most topics, and the most rows ahead of their turn, that a producer remembers.
 const KAFKA_PRODUCER_CACHE_MAX: usize = 10_000;
+/// The most bytes of a batch with more than one record.
+const KAFKA_BATCH_BYTES_MAX: usize = 256 << 10;
+/// The bytes of a batch for a topic whose limit is not known. It is the default of Kafka's own producer.
+const KAFKA_CAUTIOUS_BATCH_BYTES: usize = 16 << 10;
+/// The header with the identifier of a row.
+const KAFKA_ID_HEADER: &str = "id";
 
 type SaslConfigFn = fn(String, String) -> AuthConfig;
 
@@ -52,8 +61,10 @@ pub struct KafkaProducer {
     /// It is `None` only while it is dropped.
     producer: Option<Producer>,
     admin: AdminClient,
-    /// The topics that rows have named, and that exist.
-    known_topics: HashSet<String>,
+    /// The longest wait for the limit of a topic.
+    limit_timeout: Duration,
+    /// The topics that rows have named and that exist, each with the most bytes of a batch.
+    known_topics: HashMap<String, usize>,
     /// The rows that Kafka has taken behind one that has failed.
     ahead: HashSet<RowId>,
 }
@@ -95,7 +106,10 @@ impl KafkaConfig {
             topic,
             key: keys.key.as_deref().map(RowTemplate::parse).transpose()?,
             content: SinkPayloadFormat::of(content)?,
-            headers: constant_headers(headers)?,
+            headers: constant_headers(headers)?
+                .into_iter()
+                .filter(|(name, _)| name != KAFKA_ID_HEADER)
+                .collect(),
             has_tls: keys.tls.unwrap_or(has_files),
             login: parse_keyword_or_first("sasl", keys.sasl.as_deref(), &logins)?,
             compression: parse_keyword_or_first("compression", keys.compression.as_deref(), &compressions)?,
@@ -145,8 +159,11 @@ impl KafkaProducer {
             .idempotent(true)
             .compression(config.compression)
             .metrics_push(false);
-        let producer =
-            producer.batch_size(256 << 10).linger(Duration::from_millis(5)).max_block(KAFKA_METADATA_TIMEOUT);
+        // Only the flush at the end of a round closes a batch.
+        let producer = producer
+            .batch_size(2 * KAFKA_BATCH_BYTES_MAX)
+            .linger(sink.timeout / 3)
+            .max_block(KAFKA_METADATA_TIMEOUT);
         let producer = producer.max_request_size(2 * ROW_BYTES_MAX).delivery_timeout(sink.timeout * 9 / 10);
         let producer = Some(producer.build().await.map_err(TargetUnavailable::because)?);
         let opened = KafkaProducer {
@@ -154,7 +171,8 @@ impl KafkaProducer {
             headers,
             producer,
             admin: client.admin(),
-            known_topics: HashSet::new(),
+            limit_timeout: KAFKA_METADATA_TIMEOUT.min(sink.timeout / 3),
+            known_topics: HashMap::new(),
             ahead: HashSet::new(),
         };
         if let Some(producer) = opened.producer.as_ref().filter(|_| config.topic.is_constant()) {
@@ -163,26 +181,72 @@ impl KafkaProducer {
         Ok(opened)
     }
 
-    /// Checks that the topic of a row exists. The producer would wait for a missing one, and hold up all other rows.
-    async fn check_topic_exists(&mut self, topic: &str) -> Result<(), KrafkaError> {
-        if self.config.topic.is_constant() || self.known_topics.contains(topic) {
-            return Ok(());
+    fn producer(&self) -> &Producer {
+        self.producer.as_ref().expect("it is there until the drop")
+    }
+
+    /// Returns the most bytes of a batch for a topic. It fails if a row names a topic that does not exist, for which the
+    /// producer would wait, and hold up all other rows.
+    async fn batch_bytes_of(&mut self, topic: &str) -> Result<usize, KrafkaError> {
+        if let Some(bytes) = self.known_topics.get(topic) {
+            return Ok(*bytes);
         }
-        self.admin
-            .describe_topics([topic], DescribeTopicsOptions::default())
-            .await?
-            .remove(topic)
-            .transpose()?;
+        if !self.config.topic.is_constant() {
+            let mut found = self.admin.describe_topics([topic], DescribeTopicsOptions::default()).await?;
+            found.remove(topic).transpose()?;
+        }
+        // The last quarter is for the batch's header, and for data that compression makes longer.
+        let limit = self.max_message_bytes(topic).await;
+        let bytes = limit.map_or(KAFKA_CAUTIOUS_BATCH_BYTES, |it| KAFKA_BATCH_BYTES_MAX.min(it / 4 * 3));
         if self.known_topics.len() == KAFKA_PRODUCER_CACHE_MAX {
             self.known_topics.clear();
         }
-        self.known_topics.insert(topic.to_owned());
-        Ok(())
+        self.known_topics.insert(topic.to_owned(), bytes);
+        Ok(bytes)
+    }
+
+    /// Asks for the limit of a topic. A user that may write does not always have the right to that.
+    async fn max_message_bytes(&self, topic: &str) -> Option<usize> {
+        const KEY: &str = "max.message.bytes";
+        let (topic, options) =
+            (ConfigResource::topic(topic), DescribeConfigsOptions::default().config_names(vec![KEY.into()]));
+        let asked = tokio::time::timeout(self.limit_timeout, self.admin.describe_configs([topic], options));
+        let entries = asked.await.ok()?.ok()?.into_values().next()?.ok()?;
+        entries.into_iter().find(|entry| entry.name == KEY)?.value?.parse().ok()
+    }
+
+    /// Returns how many of the first records make a round, which is at least one.
+    async fn round_length(&mut self, records: &[(RowId, Record)]) -> Result<usize, WriteFailure> {
+        let (mut topics, mut batches) = (HashMap::new(), HashMap::new());
+        for (index, (_, record)) in records.iter().enumerate() {
+            let topic = &*record.topic;
+            if !topics.contains_key(topic) {
+                let facts = async {
+                    let limit = self.batch_bytes_of(topic).await?;
+                    Ok((limit, self.producer().partitions_for(topic).await?.len().max(1)))
+                };
+                match facts.await {
+                    Ok(facts) => _ = topics.insert(topic, facts),
+                    Err(error) if index == 0 => return Err(self.failure(&error, 1, topic)),
+                    Err(_) => return Ok(index),
+                }
+            }
+            let (limit, partitions) = topics[topic];
+            let hash = murmur2(record.key.as_deref().unwrap_or_default()) & 0x7fff_ffff;
+            let bytes = batches.entry((topic, hash as usize % partitions)).or_insert(0);
+            if *bytes > 0 && *bytes + record.estimated_size() > limit {
+                return Ok(index);
+            }
+            *bytes += record.estimated_size();
+        }
+        Ok(records.len())
     }
 
     /// Returns the failure of so many records, of which the first is for this topic.
     fn failure(&mut self, error: &KrafkaError, among: usize, topic: &str) -> WriteFailure {
         use ErrorCode::*;
+        // The topic may be gone, or have another limit.
+        self.known_topics.remove(topic);
         let code = match error {
             KrafkaError::Broker { code, .. } => *code,
             KrafkaError::UnknownTopic { .. } => UnknownTopicOrPartition,
@@ -193,7 +257,6 @@ impl KafkaProducer {
                 WriteFailure::of(WriteFailureBlame::Data, among, error)
             }
             InvalidTopic | TopicAuthorizationFailed | UnknownTopicOrPartition | UnknownTopicId => {
-                self.known_topics.remove(topic);
                 let blame = if self.config.topic.is_constant() {
                     WriteFailureBlame::Target
                 } else {
@@ -220,7 +283,7 @@ impl SinkTarget for KafkaProducer {
         let record = Record::new(String::from_utf8_lossy(&topic), self.config.content.bytes(row)?);
         let record = record
             .key(key.unwrap_or_else(|| row.origin.client.as_bytes().to_vec()))
-            .header("id", row.id.to_string());
+            .header(KAFKA_ID_HEADER, row.id.to_string());
         let record =
             self.headers.iter().fold(record, |record, (name, value)| record.header(name, value.clone()));
         match record.estimated_size() > ROW_BYTES_MAX {
@@ -234,17 +297,13 @@ impl SinkTarget for KafkaProducer {
         records: &[Self::Item],
         _: WritePurpose,
     ) -> Result<TargetConfirmation, WriteFailure> {
+        let records = &records[..self.round_length(records).await?];
         let (mut deliveries, mut failure) = (Vec::new(), None);
         for (index, (id, record)) in records.iter().enumerate() {
             if self.ahead.contains(id) {
                 continue;
             }
-            let queued = match (self.check_topic_exists(&record.topic).await, &self.producer) {
-                (Ok(()), Some(producer)) => producer.enqueue(record.clone()).await,
-                (Ok(()), None) => return Err(TargetUnavailable::because("the producer has ended").into()),
-                (Err(error), _) => Err(error),
-            };
-            match queued {
+            match self.producer().enqueue(record.clone()).await {
                 Ok(delivery) => deliveries.push((index, delivery)),
                 Err(error) => {
                     failure = Some((index, 1, error));
@@ -252,6 +311,7 @@ impl SinkTarget for KafkaProducer {
                 }
             }
         }
+        self.producer().flush().await.map_err(TargetUnavailable::because)?;
         let mut delivered = Vec::new();
         for (index, delivery) in deliveries.into_iter().rev() {
             match delivery.await {

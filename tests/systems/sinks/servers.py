@@ -206,8 +206,8 @@ class Kafka(Server):
         command = self.java(f"org.apache.kafka.tools.{words} --bootstrap-server {self.plain}")
         return subprocess.run(command, capture_output=True, check=check, timeout=300, **options)
 
-    def create(self, topic):
-        words = f"TopicCommand --create --if-not-exists --topic {topic} --partitions 4 --replication-factor 2"
+    def create(self, topic, options=""):
+        words = f"TopicCommand --create --if-not-exists --topic {topic} --partitions 4 --replication-factor 2 {options}"
         until("the topic is there", lambda: self.tool(words, check=False).returncode == 0)
 
     def disturb(self):

@@ -1,6 +1,8 @@
 """Sinks against a real Kafka."""
 
 import json
+import random
+import re
 
 import pytest
 from servers import Kafka
@@ -21,3 +23,17 @@ def test_rows_for_missing_topics_hold_up_no_others_and_wait_if_all_are_missing(s
     server.create("later")
     assert (state := node.await_empty("all"))["written"] == 10, state
     assert [json.loads(record[3])["n"] for record in server.records("air")] == list(range(1, 200, 2))
+
+
+def test_rows_keep_their_order_in_a_topic_with_a_small_limit(stand):
+    server, chance = stand.start(Kafka), random.Random(1)
+    server.create("small", "--config max.message.bytes=32768")
+    target = server.sink.replace('topic = "air"', 'topic = "small"\nheaders = { id = "constant", kind = "air" }')
+    node = Node(stand, sink("s", target, "payload.n AS n, payload.text AS text")).start()
+    too_large = {310, 450}
+    rows = [{"n": n, "text": chance.randbytes(40_000 if n in too_large else 500).hex()} for n in range(600)]
+    node.publish("s", rows)
+    assert node.await_empty("s")["dead_letters"] == len(too_large)
+    records = server.records("small")
+    assert [json.loads(record[3])["n"] for record in records] == [n for n in range(600) if n not in too_large]
+    assert all(re.fullmatch(rb"id:[0-9A-F]{32},kind:air", record[1]) for record in records)
