@@ -99,7 +99,7 @@ def test_a_silent_first_host_is_passed_over(stand, server):
     assert (node.await_empty("second")["errors"], select(server, "SELECT n FROM second")) == (0, [1])
 
 
-def test_a_conflict_is_skipped_or_updates_the_last_value(stand, server):
+def test_a_conflict_is_a_dead_letter_or_updates_the_last_value(stand, server):
     server.query("CREATE TABLE firsts (pump text PRIMARY KEY, bar real); CREATE TABLE lasts (LIKE firsts INCLUDING ALL)")
     fields = "clientid AS pump, payload.bar AS bar"
     node = Node(stand, table_sink(server, "firsts", fields) + table_sink(server, "lasts", fields, 'update_on = ["pump"]')).start()
@@ -107,7 +107,7 @@ def test_a_conflict_is_skipped_or_updates_the_last_value(stand, server):
         for value in (1, 2):
             node.publish(table, [{"bar": value}])
             state = node.await_empty(table)
-        assert ((state["written"], state["skipped"]), select(server, f"SELECT bar FROM {table}")) == (counts, [bar])
+        assert ((state["written"], state["dead_letters"]), select(server, f"SELECT bar FROM {table}")) == (counts, [bar])
     node.publish("lasts", [{"bar": n} for n in range(500, 0, -1)])
     assert (node.await_empty("lasts")["dead_letters"], select(server, "SELECT bar FROM lasts")) == (0, [1])
 
@@ -172,3 +172,29 @@ def test_a_time_may_be_digits_in_a_text(stand, server):
     assert node.await_empty("times")["dead_letters"] == 0
     seconds = select(server, "SELECT extract(epoch FROM n) FROM times WHERE n <> '2026-09-21'")
     assert seconds == [1790000000, 1790000000.123, 1790000000, 1790000000]
+
+
+def test_only_a_repeated_id_is_skipped(stand, server):
+    shapes = {
+        "plain": "(id text PRIMARY KEY, n int UNIQUE, part int)",
+        "parts": "(id text, n int, part int, UNIQUE (part, id), UNIQUE (part, n)) PARTITION BY HASH (part)",
+        "partial": "(id text, n int UNIQUE, part int); CREATE UNIQUE INDEX ON partial (id, abs(part)) WHERE part > 0",
+        "deferred": "(id text UNIQUE, n int UNIQUE DEFERRABLE, part int)",
+        "unread": "(id text PRIMARY KEY, n int UNIQUE, part int)",
+        "hidden": "(id text PRIMARY KEY, n int UNIQUE, part int); ALTER TABLE hidden ENABLE ROW LEVEL SECURITY",
+        "narrow": "(id text PRIMARY KEY, n int UNIQUE, part int)",
+    }
+    server.query(
+        "".join(f"CREATE TABLE {table} {shape};" for table, shape in shapes.items())
+        + "CREATE TABLE part PARTITION OF parts FOR VALUES WITH (MODULUS 1, REMAINDER 0);"
+        f"CREATE USER writer PASSWORD '{PASSWORD}'; GRANT INSERT ON ALL TABLES IN SCHEMA public TO writer;"
+        "GRANT SELECT ON plain, parts, partial, deferred, hidden TO writer; GRANT SELECT (id) ON narrow TO writer;"
+        "CREATE POLICY adding ON hidden FOR INSERT WITH CHECK (true)"
+    )
+    url, fields = server.url.replace("iot@", "writer@"), "payload.id AS id, payload.n AS n, 1 AS part"
+    node = Node(stand, "".join(table_sink(server, table, fields, url=url) for table in shapes)).start()
+    for table in shapes:
+        node.publish(table, [{"id": key, "n": n} for key, n in zip("abaccde", [1, 2, 1, 3, 3, 1, 2], strict=True)])
+        state = node.await_empty(table)
+        assert (state["written"], state["skipped"], state["dead_letters"]) == (3, 2, 2), state
+        assert select(server, f"SELECT id FROM {table} ORDER BY n") == list("abc")

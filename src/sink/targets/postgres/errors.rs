@@ -24,6 +24,8 @@ pub(super) fn blame(error: &tokio_postgres::Error, made_ns: u64) -> WriteFailure
         }
         // A sequence is used up, or the statement has taken too long.
         ("22", "00H") | ("57", "014") => WriteFailureBlame::Unclear,
+        // Another row has the key, which no outage causes.
+        ("23", "505" | "P01") => WriteFailureBlame::Row,
         // Wrong data, a broken constraint, a check of a view, a value beyond a limit, or an exception of a trigger.
         ("22" | "23" | "44" | "54" | "P0", _) => WriteFailureBlame::Data,
         // A policy for rows has the code of a missing right.

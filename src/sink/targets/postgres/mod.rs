@@ -188,6 +188,13 @@ impl SinkTarget for PostgresTable {
                 ..TargetConfirmation::all(items.len())
             }),
             Ok(_) => Ok(TargetConfirmation::all(items.len())),
+            // The statement could not name the index of `id`. The halving of the batch finds the rows that repeat.
+            Err(error)
+                if let ([item], Some(error)) = (items, error.as_db_error())
+                    && self.table.is_repeat(&item.shape, error) =>
+            {
+                Ok(TargetConfirmation { skipped: 1, ..TargetConfirmation::all(1) })
+            }
             Err(error) => Err(WriteFailure::of(blame(&error, items[0].made_ns), items.len(), cause(&error))),
         }
     }

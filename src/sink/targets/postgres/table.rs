@@ -1,6 +1,7 @@
 //! The columns of a table, and the statement that writes rows to them.
 
 use tokio_postgres::Client;
+use tokio_postgres::error::{DbError, SqlState};
 use tokio_postgres::types::Type;
 
 use super::errors::cause;
@@ -24,6 +25,16 @@ const WRITABLE_COLUMNS_QUERY: &str = "WITH own AS (SELECT oid, relnamespace, rel
         SELECT typname::text FROM types WHERE typbasetype = 0), name, conflicts, counts \
     FROM facts JOIN pg_attribute ON attrelid = facts.oid \
     WHERE attnum > 0 AND NOT attisdropped AND attidentity <> 'a' AND attgenerated = '' ORDER BY attnum";
+/// A row for each unique index that has the column `$2`, the narrowest first: its name, and its form behind `ON CONFLICT`.
+/// The form is null if the user may not read a column of the index, which naming the index needs.
+const ID_INDEXES_QUERY: &str = "SELECT relname::text, CASE WHEN indimmediate AND NOT row_security_active(indrelid) \
+        AND (has_table_privilege(indrelid, 'SELECT') OR indpred IS NULL AND NOT EXISTS (SELECT FROM unnest(indkey) AS key \
+            WHERE has_column_privilege(indrelid, key, 'SELECT') IS NOT TRUE)) \
+    THEN (SELECT '(' || string_agg('(' || pg_get_indexdef(indexrelid, place, true) || ')', ', ') || ')' \
+        FROM generate_series(1, indnkeyatts) AS place) || coalesce(' WHERE ' || pg_get_expr(indpred, indrelid), '') END \
+    FROM pg_index JOIN pg_class ON pg_class.oid = indexrelid JOIN pg_attribute ON attrelid = indrelid AND attname = $2 \
+    WHERE indrelid = $1::regclass AND indisunique AND indisvalid AND attnum = ANY ((indkey::int2[])[0:indnkeyatts - 1]) \
+    ORDER BY indpred IS NOT NULL, indnkeyatts, indexrelid";
 /// The server cuts names to so many bytes.
 const POSTGRES_IDENTIFIER_LEN_MAX: usize = 63;
 /// An identifier is no row's if its time is so many nanoseconds ahead. Other programs write random ones.
@@ -43,6 +54,10 @@ pub(super) struct TableSchema {
     columns: Vec<TableColumn>,
     allows_conflicts: bool,
     counts_rows: bool,
+    /// The names of the unique indexes with the column `id`. A row that conflicts with one of them has been written before.
+    id_indexes: Vec<String>,
+    /// The form of one of them behind `ON CONFLICT`, if a statement may name it.
+    id_conflict: Option<String>,
     /// The indexes of the columns of `update_on`, and of the column that says which row is newer.
     keys: Vec<usize>,
     newer_by: Option<usize>,
@@ -99,9 +114,18 @@ impl TableSchema {
             columns: found.iter().map(column).collect::<Result<_, _>>().map_err(away)?,
             allows_conflicts: first.try_get(3).map_err(away)?,
             counts_rows: first.try_get(4).map_err(away)?,
+            id_indexes: Vec::new(),
+            id_conflict: None,
             keys: Vec::new(),
             newer_by: None,
         };
+        if let Some(id) = table.column_of("id").map(|(_, column)| column.name.clone()) {
+            let parameters = [(&table.name as _, Type::TEXT), (&id as _, Type::TEXT)];
+            for index in client.query_typed(ID_INDEXES_QUERY, &parameters).await.map_err(away)? {
+                table.id_indexes.push(index.try_get(0).map_err(away)?);
+                table.id_conflict = table.id_conflict.or(index.try_get(1).map_err(away)?);
+            }
+        }
         if !config.update_on.is_empty() && !table.allows_conflicts {
             return Err(TargetUnavailable::because(
                 "update_on needs a table without rules and without a DEFERRABLE unique index",
@@ -142,6 +166,18 @@ impl TableSchema {
         self.counts_rows
     }
 
+    /// Returns whether the error for such a row says that the table has the row already.
+    pub fn is_repeat(&self, shape: &RowShape, error: &DbError) -> bool {
+        self.keys.is_empty()
+            && self.fills_id(shape)
+            && *error.code() == SqlState::UNIQUE_VIOLATION
+            && self.id_indexes.iter().any(|index| error.constraint() == Some(index))
+    }
+
+    fn fills_id(&self, shape: &RowShape) -> bool {
+        self.column_of("id").is_some_and(|(at, _)| shape.columns.contains(&at))
+    }
+
     /// Returns whether such a row replaces another one without a way to tell which is newer.
     pub fn upserts_without_recency_check(&self, shape: &RowShape) -> bool {
         !self.keys.is_empty() && self.recency_column(shape).is_none() && shape.own_id.is_none()
@@ -165,7 +201,8 @@ impl TableSchema {
         // With a row of nulls as the base, the server does not check the domains of the columns that rows leave out.
         let rows = format!("json_populate_recordset(ROW((NULL::{table}).*)::{table}, $1::json) AS fresh");
         if self.keys.is_empty() {
-            let conflicts = if self.allows_conflicts { "ON CONFLICT DO NOTHING" } else { "" };
+            let index = self.id_conflict.as_ref().filter(|_| self.allows_conflicts && self.fills_id(shape));
+            let conflicts = index.map_or_default(|index| format!("ON CONFLICT {index} DO NOTHING"));
             return format!("INSERT INTO {table} ({names}) SELECT {names} FROM {rows} {conflicts}");
         }
         let (keys, ages) = (
