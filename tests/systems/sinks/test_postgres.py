@@ -198,3 +198,16 @@ def test_only_a_repeated_id_is_skipped(stand, server):
         state = node.await_empty(table)
         assert (state["written"], state["skipped"], state["dead_letters"]) == (3, 2, 2), state
         assert select(server, f"SELECT id FROM {table} ORDER BY n") == list("abc")
+
+
+@pytest.mark.parametrize("code", ["53200", "53400", "25P04"])
+def test_a_batch_shrinks_until_the_server_has_the_resources_for_it(stand, server, code):
+    server.query(
+        "CREATE TABLE modest (n int); CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
+        f" IF (SELECT count(*) FROM fresh) > 10 THEN RAISE USING errcode = '{code}'; END IF; RETURN NULL; END $$;"
+        "CREATE TRIGGER refuse AFTER INSERT ON modest REFERENCING NEW TABLE AS fresh EXECUTE FUNCTION refuse()"
+    )
+    node = Node(stand, table_sink(server, "modest")).start()
+    node.publish("modest", numbers(range(300)))
+    assert node.await_empty("modest")["dead_letters"] == 0
+    assert select(server, "SELECT n FROM modest") == list(range(300))

@@ -22,8 +22,8 @@ pub(super) fn blame(error: &tokio_postgres::Error, made_ns: u64) -> WriteFailure
                 false => WriteFailureBlame::Unclear,
             }
         }
-        // A sequence is used up, or the statement has taken too long.
-        ("22", "00H") | ("57", "014") => WriteFailureBlame::Unclear,
+        // A sequence is used up. Or the batch needs too much time, memory or temporary space, and a smaller one may pass.
+        ("22", "00H") | ("57", "014") | ("25", "P04") | ("53", "200" | "400") => WriteFailureBlame::Unclear,
         // Another row has the key, which no outage causes.
         ("23", "505" | "P01") => WriteFailureBlame::Row,
         // Wrong data, a broken constraint, a check of a view, a value beyond a limit, or an exception of a trigger.
