@@ -211,3 +211,17 @@ def test_a_batch_shrinks_until_the_server_has_the_resources_for_it(stand, server
     node.publish("modest", numbers(range(300)))
     assert node.await_empty("modest")["dead_letters"] == 0
     assert select(server, "SELECT n FROM modest") == list(range(300))
+
+
+def test_a_column_without_a_zone_gets_utc(stand, server):
+    server.query("CREATE TABLE last (pump int PRIMARY KEY, at timestamp, n int); CREATE TABLE forms (at timestamp, day date)")
+    last = table_sink(server, "last", "1 AS pump, payload.at AS at, payload.n AS n", 'update_on = ["pump"]')
+    node = Node(stand, last + table_sink(server, "forms", "payload.n AS at, payload.n AS day")).start()
+    for n, at in enumerate(["2026-09-21T14:00:00+02:00", 1789995600]):
+        node.publish("last", [{"n": n, "at": at}])
+        node.await_empty("last")
+    assert select(server, "SELECT at || ' ' || n FROM last") == ["2026-09-21 13:00:00 1"]
+    forms = ["2026-09-22T01:00:00.0+02:00", "2026-09-22 01:00+02", "2026-09-21 17:30:00 -0530", "2026-09-21 23:00", 1790031600]
+    node.publish("forms", numbers(forms))
+    node.await_empty("forms")
+    assert select(server, "SELECT at || ' ' || day FROM forms") == ["2026-09-21 23:00:00 2026-09-21"] * len(forms)

@@ -1,10 +1,19 @@
 //! A row in the form of a table.
 
+use std::sync::LazyLock;
+
+use regex_lite::Regex;
 use serde::de::IgnoredAny;
 
 use super::table::{ColumnKind, TableSchema};
-use crate::rules::{Row, RuleFailure, Value, rfc3339};
+use crate::rules::{Row, RuleFailure, Value, parse_rfc3339, rfc3339};
 use crate::sink::targets::times::time_value_to_unix_ns;
+
+/// A time with an offset, in the forms of ISO 8601 and of the server: date, minute, second, hours and minutes of the offset.
+static TIME_WITH_OFFSET: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = r"^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)? ?([+-]\d\d):?(\d\d)?$";
+    Regex::new(pattern).expect("the pattern is valid")
+});
 
 pub struct EncodedPostgresRow {
     pub(super) shape: RowShape,
@@ -81,7 +90,10 @@ fn append_value(out: &mut Vec<u8>, kind: ColumnKind, value: &Value) -> Result<()
         (_, Value::Text(text)) if text.contains('\0') => {
             return Err("it has a NUL, and its column is no bytea".into());
         }
-        (ColumnKind::Time | ColumnKind::Date, _) if is_unix_timestamp(value) => {
+        (ColumnKind::PlainTime | ColumnKind::Date, Value::Text(text)) if let Some(time) = in_utc(text) => {
+            append_json(out, &time)
+        }
+        (ColumnKind::Time | ColumnKind::PlainTime | ColumnKind::Date, _) if is_unix_timestamp(value) => {
             append_json(
                 out,
                 &time_value_to_unix_ns(value).and_then(rfc3339).ok_or("the time is out of range")?,
@@ -93,6 +105,14 @@ fn append_value(out: &mut Vec<u8>, kind: ColumnKind, value: &Value) -> Result<()
         _ => append_json(out, value),
     }
     Ok(())
+}
+
+/// Returns a time in UTC, if the text is a time with an offset.
+fn in_utc(text: &str) -> Option<String> {
+    let parts = TIME_WITH_OFFSET.captures(text.trim())?;
+    let part = |at, missing| parts.get(at).map_or(missing, |it| it.as_str());
+    let whole = format!("{}T{}{}{}:{}", &parts[1], &parts[2], part(3, ":00"), &parts[4], part(5, "00"));
+    rfc3339(parse_rfc3339(&whole)?)
 }
 
 /// Returns whether a time is a number. The server reads other texts itself, and takes up to eight digits for a date.

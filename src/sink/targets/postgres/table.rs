@@ -73,7 +73,10 @@ pub(super) struct TableColumn {
 pub(super) enum ColumnKind {
     Bytes,
     Json,
+    /// A time with a zone.
     Time,
+    /// A time without a zone. The server ignores the offset of a value.
+    PlainTime,
     Date,
     Integer,
     /// It can hold the identifier of a row.
@@ -253,7 +256,10 @@ impl TableSchema {
 
     /// Returns the column that says which of two such rows is newer: that of `newer_by`, or else their only time.
     fn recency_column(&self, shape: &RowShape) -> Option<usize> {
-        let is_time = |at: &usize| self.columns[*at].kind == ColumnKind::Time && !self.keys.contains(at);
+        let is_time = |at: &usize| {
+            matches!(self.columns[*at].kind, ColumnKind::Time | ColumnKind::PlainTime)
+                && !self.keys.contains(at)
+        };
         let mut times = shape.columns.iter().copied().filter(is_time);
         match self.newer_by {
             Some(at) => shape.columns.contains(&at).then_some(at),
@@ -274,7 +280,8 @@ fn kind_of(name: &str) -> ColumnKind {
     match name {
         "bytea" => ColumnKind::Bytes,
         "json" | "jsonb" => ColumnKind::Json,
-        "timestamptz" | "timestamp" => ColumnKind::Time,
+        "timestamptz" => ColumnKind::Time,
+        "timestamp" => ColumnKind::PlainTime,
         "date" => ColumnKind::Date,
         "int2" | "int4" | "int8" => ColumnKind::Integer,
         "text" | "varchar" | "bpchar" | "uuid" => ColumnKind::Text,
