@@ -14,6 +14,7 @@ use super::delivery::SINK_BATCH_BYTES_MAX;
 use super::keys::{SinkTable, sink_target_kind};
 use super::targets::TargetConfig;
 use crate::cluster::sites::SiteHandshakeSettings;
+use crate::pki::ServerCheck;
 use crate::rules::{RuleConfig, Statement};
 use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 
@@ -145,6 +146,11 @@ impl SinkConfig {
             token: SinkSecretSource::of("token", &table.service.token_file, &table.service.token_env)?,
             header_file: table.http.header_file.clone(),
             ca_file: server.tls_ca_file.clone(),
+            server_check: match &table.postgres.postgres {
+                #[cfg(feature = "postgres")]
+                Some(address) => super::targets::postgres::server_check(address),
+                _ => ServerCheck::Standard,
+            },
             identity,
         })
     }

@@ -21,7 +21,7 @@ pub(super) use self::reference::{
     ResolvedSecretReferences, URL_ESCAPED_CHARS, replace_references, secret_references_in,
 };
 use crate::http_client::ServiceHeaders;
-use crate::pki;
+use crate::pki::{self, ServerCheck};
 use crate::text_file::{self, TextFileKind};
 
 /// The places of a sink's secrets and certificates.
@@ -32,6 +32,8 @@ pub(super) struct SinkCredentials {
     pub token: Option<SinkSecretSource>,
     pub header_file: Option<PathBuf>,
     pub ca_file: Option<PathBuf>,
+    /// The check against `ca_file`. With the system's authorities, the check is the standard one.
+    pub server_check: ServerCheck,
     /// The certificate and its key.
     pub identity: Option<(PathBuf, PathBuf)>,
     /// The secrets to which the address and the headers refer.
@@ -84,13 +86,18 @@ impl SinkCredentials {
                 text.and_then(|text| ServiceHeaders::parse(&text).map_err(|error| error.to_string()));
             headers.map_err(|reason| format!("cannot use {}: {reason}", path.display()))
         });
+        let tls = match &self.ca_file {
+            Some(path) => {
+                pki::client_config_with_server_check(path, self.server_check, self.identity.as_ref())
+            }
+            None => pki::client_config(None, self.identity.as_ref()),
+        };
         Ok(SinkSecrets {
             username: self.username.clone(),
             password: self.password.as_ref().map(SinkSecretSource::read).transpose()?,
             token: self.token.as_ref().map(SinkSecretSource::read).transpose()?,
             headers: headers.transpose()?.unwrap_or_default(),
-            tls: pki::client_config(self.ca_file.as_deref(), self.identity.as_ref())
-                .map_err(|error| error.to_string())?,
+            tls: tls.map_err(|error| error.to_string())?,
             references: ResolvedSecretReferences::read(&self.references)?,
         })
     }
@@ -104,6 +111,7 @@ impl SinkCredentials {
             token,
             header_file,
             ca_file,
+            server_check: _,
             identity,
             references,
             gate: _,

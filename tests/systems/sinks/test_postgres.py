@@ -7,7 +7,7 @@ import time
 
 import pytest
 from kit.nodes import PORTS
-from servers import PASSWORD, Postgres
+from servers import PASSWORD, Postgres, make_secrets
 from stand import Node, numbers, sink
 
 pytestmark = pytest.mark.needs("openssl", *Postgres.NEEDS)
@@ -225,3 +225,21 @@ def test_a_column_without_a_zone_gets_utc(stand, server):
     node.publish("forms", numbers(forms))
     node.await_empty("forms")
     assert select(server, "SELECT at || ' ' || day FROM forms") == ["2026-09-21 23:00:00 2026-09-21"] * len(forms)
+
+
+def test_only_verify_ca_accepts_a_certificate_for_another_name(stand, server):
+    server.query("CREATE TABLE t (n int)")
+    url, login = server.url.replace("localhost", "127.0.0.1"), f'password_file = "{stand.directory}/password"'
+
+    def check(address):
+        return Node(stand, sink("t", f'postgres = "{address}"\ntable = "t"\n{login}')).check()
+
+    root = f"sslrootcert={stand.directory}/ca.pem"
+    assert check(f"{url}?sslmode=verify-ca&{root}") == ""
+    assert check(f"host=127.0.0.1 port={server.port} user=iot dbname=postgres sslmode = 'verify-ca' {root}") == ""
+    for mode in ("verify-full", "require"):
+        assert "?sslmode=verify-ca" in check(f"{url}?sslmode={mode}&{root}")
+    (other := stand.directory / "other").mkdir()
+    make_secrets(other)
+    assert "authority with tls_ca_file" in check(f"{url}?sslmode=verify-ca&sslrootcert={other}/ca.pem")
+    assert "authority with tls_ca_file" in check(f"{url}?sslmode=verify-ca")

@@ -1,5 +1,6 @@
 //! The servers of a sink, and the connection to the first that answers.
 
+use std::error::Error;
 use std::io;
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -12,9 +13,11 @@ use tokio::task::JoinSet;
 use tokio_postgres::config::{Host, LoadBalanceHosts, SslMode, TargetSessionAttrs};
 use tokio_postgres::{Client, Config};
 use tokio_postgres_rustls::MakeRustlsConnect;
+use tokio_rustls::rustls::{CertificateError, Error as TlsError};
 
 use super::errors::cause;
 use crate::machine::{socket, spawn_in};
+use crate::pki::ServerCheck;
 use crate::sink::credentials::SinkSecrets;
 use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::TargetUnavailable;
@@ -28,9 +31,23 @@ static FILE_PARAMETER: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(pattern).expect("the pattern is valid")
 });
 
+/// The modes of libpq that the library does not know. It leaves the check of a certificate to its caller.
+static VERIFYING_MODE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"(^|[?&\s])sslmode\s*=\s*'?verify-(ca|full)'?").expect("the pattern is valid")
+});
+
 /// The address of a sink.
 #[derive(Clone)]
 pub(super) struct PostgresServers(Config);
+
+/// Returns the check of a server's certificate against the sink's own authorities. Like libpq, it accepts a common name and a
+/// certificate that is in the file itself. Only `verify-ca` accepts any name.
+pub(in crate::sink) fn server_check(address: &str) -> ServerCheck {
+    match VERIFYING_MODE.captures_iter(address).last() {
+        Some(mode) if &mode[2] == "ca" => ServerCheck::AnyName,
+        _ => ServerCheck::CommonName,
+    }
+}
 
 /// Moves libpq's parameters for certificates from the address to the keys that mean the same.
 pub(in crate::sink) fn move_tls_url_params_to_keys(
@@ -59,11 +76,9 @@ pub(in crate::sink) fn move_tls_url_params_to_keys(
 
 impl PostgresServers {
     pub fn of(keys: &PostgresKeys, server: &ServerKeys) -> Result<PostgresServers, String> {
-        // The certificate and the name of a server are checked with any TLS.
-        let url = keys.postgres.as_deref().unwrap_or_default();
-        let url = url
-            .replace("sslmode=verify-full", "sslmode=require")
-            .replace("sslmode=verify-ca", "sslmode=require");
+        // The certificate of a server is checked with any TLS.
+        let url =
+            VERIFYING_MODE.replace_all(keys.postgres.as_deref().unwrap_or_default(), "${1}sslmode=require");
         let advice = "postgres is not an address such as postgres://user@host/database";
         let mut all: Config = url.parse().map_err(|error| format!("{advice}: {}", cause(&error)))?;
         let hosts = all.get_hosts().len();
@@ -159,10 +174,10 @@ async fn connect_to(server: Config, tls: MakeRustlsConnect) -> io::Result<(Clien
         let (mut server, tls) = (server.clone(), tls.clone());
         address.inspect(|address| _ = server.hostaddr(*address));
         async move {
-            let (client, connection) = server.connect(tls).await.map_err(|error| {
-                let advice = "; give tls_ca_file, or add ?sslmode=disable to go without TLS";
-                io::Error::other(cause(&error) + if error.to_string().contains("TLS") { advice } else { "" })
-            })?;
+            let (client, connection) = server
+                .connect(tls)
+                .await
+                .map_err(|error| io::Error::other(cause(&error) + tls_advice(&error)))?;
             let mut task = JoinSet::new();
             // The client gets the error of a connection that ends.
             spawn_in(&mut task, async move { drop(connection.await) });
@@ -177,6 +192,22 @@ async fn connect_to(server: Config, tls: MakeRustlsConnect) -> io::Result<(Clien
             Ok(socket::connect_to_any(addresses, |address| open(Some(address.ip()))).await?.1)
         }
         _ => open(None).await,
+    }
+}
+
+/// Returns the remedy for an error of TLS, or an empty text.
+fn tls_advice(error: &tokio_postgres::Error) -> &'static str {
+    use CertificateError::{BadSignature, NotValidForName, NotValidForNameContext, UnknownIssuer};
+    let cause = error.source().and_then(|cause| cause.downcast_ref::<io::Error>()?.get_ref()?.downcast_ref());
+    match cause {
+        Some(TlsError::InvalidCertificate(NotValidForName | NotValidForNameContext { .. })) => {
+            "; write the name that the certificate has, or give tls_ca_file and add ?sslmode=verify-ca"
+        }
+        Some(TlsError::InvalidCertificate(UnknownIssuer | BadSignature | CertificateError::Other(_))) => {
+            "; name the server's authority with tls_ca_file"
+        }
+        None if error.to_string().contains("TLS") => "; add ?sslmode=disable to go without TLS",
+        _ => "",
     }
 }
 

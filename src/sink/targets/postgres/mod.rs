@@ -25,7 +25,7 @@ use tokio_postgres::Client;
 use tokio_postgres::types::Type;
 
 use self::address::PostgresServers;
-pub(in crate::sink) use self::address::move_tls_url_params_to_keys;
+pub(in crate::sink) use self::address::{move_tls_url_params_to_keys, server_check};
 use self::errors::{blame, cause};
 use self::item::{EncodedPostgresRow, RowShape};
 use self::table::{PostgresTableConfig, TableSchema};
