@@ -90,7 +90,7 @@ impl SinkRowForwarder {
         peers.retain(|peer| peer.was_just_reachable() && &*context.site_of(peer.name()) == site);
         let unknown = || {
             TargetUnavailable::because(
-                "the sink is not configured: bring it back into the configuration, or run `rumormq sinks --discard`",
+                "the sink is not configured: bring it back into the configuration, or run `rumormq sinks --discard-rows`",
             )
         };
         let Some(peer) = self.turn.checked_rem(peers.len()).map(|at| &peers[at]) else {

@@ -23,7 +23,7 @@ const DEAD_LETTER_TOPIC_ROOT: &str = "$dead_letters";
 const DEAD_LETTER_BATCH_MAX: usize = 256;
 const SHOWN_DEAD_LETTER_LIMITS: (usize, usize) = (20, 256 << 10);
 
-/// An operator's order for the dead letters of a sink.
+/// An operator's order for the dead letters of a sink, or for its rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -32,14 +32,16 @@ pub enum SinkAction {
     Show,
     /// Gives them to the sink again. A message on which an SQL rule has failed goes through the current rule of that name.
     Retry,
-    /// Drops them. Of a sink that is no longer configured, it drops the rows, too.
+    /// Drops them.
     Discard,
+    /// Drops the rows that wait for a sink that is no longer configured. Its dead letters stay.
+    DiscardRows,
 }
 
 /// The result of an order on one node.
 #[derive(Debug, Default)]
 pub struct SinkCommandResult {
-    /// The number of letters and rows that it concerns.
+    /// The number of letters or rows that it concerns.
     pub count: u64,
     /// The letters that are shown.
     pub letters: Vec<Value>,
@@ -62,6 +64,10 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
             count: sink.broker.rules.waiting_rows(dead).messages as u64,
             letters: Vec::new(),
         };
+        let discard = |key| {
+            let reason = BacklogRemovalReason::End(NoLongerOwedReason::Discarded);
+            sink.broker.rules.remove_rows(key, u64::MAX, reason) as u64
+        };
         match action {
             SinkAction::Show => {
                 let stored = sink
@@ -75,18 +81,9 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
                     .map(|row| sink.render_dead_letter(row, SHOWN_DEAD_LETTER_LIMITS.1))
                     .collect();
             }
-            SinkAction::Discard => {
-                let keys = [Some(dead), sink.config.borrow().is_none().then_some(rows)].into_iter().flatten();
-                acted.count = keys
-                    .map(|key| {
-                        sink.broker.rules.remove_rows(
-                            key,
-                            u64::MAX,
-                            BacklogRemovalReason::End(NoLongerOwedReason::Discarded),
-                        ) as u64
-                    })
-                    .sum();
-            }
+            SinkAction::Discard => acted.count = discard(dead),
+            SinkAction::DiscardRows if sink.config.borrow().is_some() => acted.count = 0,
+            SinkAction::DiscardRows => acted.count = discard(rows),
             SinkAction::Retry => {}
         }
         let count = acted.count as usize;
@@ -94,7 +91,7 @@ pub(super) async fn run(sink: Arc<Sink>, mut orders: mpsc::Receiver<DeadLetterCo
         if action == SinkAction::Retry {
             sink.retry_dead_letters(count).await;
         }
-        if action != SinkAction::Show {
+        if matches!(action, SinkAction::Retry | SinkAction::Discard) {
             unpublished = 0;
         }
     }

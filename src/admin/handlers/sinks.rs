@@ -35,6 +35,7 @@ pub(in crate::admin) async fn act(
         SinkAction::Retry | SinkAction::Discard => {
             change_dead_letters(&requester, &name, action == SinkAction::Retry)?
         }
+        SinkAction::DiscardRows => begin_change(&requester, format!("discard the rows of {name}"))?,
     }
     let acted = shared.view.act_on_sink(&name, action).await;
     acted.map(Json).ok_or_else(|| ApiError::not_found(format!("no node that answers has a sink {name:?}")))
@@ -42,7 +43,13 @@ pub(in crate::admin) async fn act(
 
 /// Begins to retry or to discard the dead letters of a sink or a queue, which takes more than the right to see them.
 pub(super) fn change_dead_letters(requester: &Requester, name: &str, retries: bool) -> Result<(), ApiError> {
-    let subject = format!("{} the dead letters of {name}", if retries { "retry" } else { "discard" });
+    begin_change(
+        requester,
+        format!("{} the dead letters of {name}", if retries { "retry" } else { "discard" }),
+    )
+}
+
+fn begin_change(requester: &Requester, subject: String) -> Result<(), ApiError> {
     requester.is_about(&subject);
     requester.require(Right::Change)?;
     requester.begins(subject);

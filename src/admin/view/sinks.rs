@@ -91,7 +91,7 @@ pub struct RuleView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SinkRequest {
-    /// The order for the sink's dead letters.
+    /// The order for the sink's dead letters or rows.
     pub action: SinkAction,
 }
 
@@ -99,7 +99,7 @@ pub struct SinkRequest {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct SinkActedView {
-    /// The number of dead letters and rows that the order concerns.
+    /// The number of dead letters or rows that the order concerns.
     pub count: u64,
     /// For `show`, the oldest 20 of each node, and 100 at most.
     pub letters: Vec<serde_json::Value>,

@@ -24,9 +24,12 @@ pub(in crate::cli) struct SinksArgs {
     /// Retry the dead letters of a sink, on all nodes
     #[arg(long, value_name = "SINK", group = "action")]
     retry: Option<String>,
-    /// Drop the dead letters of a sink on all nodes, and its rows if it is no longer configured
+    /// Drop the dead letters of a sink on all nodes
     #[arg(long, value_name = "SINK", group = "action")]
     discard: Option<String>,
+    /// Drop the rows that wait for a sink that is no longer configured, on all nodes
+    #[arg(long, value_name = "SINK", group = "action")]
+    discard_rows: Option<String>,
     /// The nodes whose numbers are listed
     #[arg(long, value_enum, default_value = "cluster", conflicts_with = "action")]
     scope: RequestNodeScope,
@@ -40,6 +43,7 @@ impl SinksArgs {
             (&self.show, SinkAction::Show),
             (&self.retry, SinkAction::Retry),
             (&self.discard, SinkAction::Discard),
+            (&self.discard_rows, SinkAction::DiscardRows),
         ];
         if let Some((sink, action)) =
             orders.into_iter().find_map(|(sink, action)| Some((sink.as_ref()?, action)))
@@ -72,7 +76,11 @@ impl SinksArgs {
         match action {
             SinkAction::Show => print_to_stderr(&format!("{} of {count} dead letters", letters.len())),
             SinkAction::Retry => print(&format!("{count} dead letters are tried again"))?,
-            SinkAction::Discard => print(&format!("{count} dead letters and rows are dropped"))?,
+            SinkAction::Discard => print(&format!("{count} dead letters are dropped"))?,
+            SinkAction::DiscardRows if count == 0 => {
+                print("no row is dropped: none waits, or the sink is still configured")?
+            }
+            SinkAction::DiscardRows => print(&format!("{count} rows are dropped"))?,
             _ => unreachable!("the command sends no other action"),
         }
         print_unresponsive_nodes(&missing);

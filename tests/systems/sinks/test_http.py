@@ -208,3 +208,19 @@ def test_each_request_has_each_header_once_and_the_key_of_its_row(stand):
     for headers, row in requests:
         assert len(headers.keys()) == len(set(headers.keys())), headers
         assert (headers["Idempotency-Key"], headers["Content-Type"]) == (row["id"], "application/senml+json")
+
+
+def test_the_dead_letters_and_the_rows_of_a_deleted_sink_are_dropped_apart(stand):
+    port, _ = webhook(stand, lambda rows: (422 if rows == [0] else 503, "", {}))
+    node, file = Node(stand, "").start(), stand.directory / "cluster.toml"
+    file.write_text(sink("s", f'http = "http://127.0.0.1:{port}"'))
+    node.command(f"apply {file}")
+    node.publish("s", numbers([0]))
+    node.await_sink("s", "a dead letter", lambda it: it["dead_letters"] == 1)
+    node.publish("s", numbers(range(1, 8)))
+    assert "still configured" in node.command("sinks --discard-rows s")
+    file.write_text("[limits]")
+    node.command(f"apply {file}")
+    assert node.command("sinks --discard s") == "1 dead letters are dropped\n"
+    assert node.await_sink("s", "the letter is gone", lambda it: it["dead_letters"] == 0)["waiting"] == 7
+    assert node.command("sinks --discard-rows s") == "7 rows are dropped\n"

@@ -135,3 +135,32 @@ fn a_sink_that_apply_refuses_is_not_connected_to() {
     }
     assert_eq!(requests.try_iter().count(), 0);
 }
+
+#[test]
+#[ignore = "needs chromium"]
+fn a_deleted_sink_loses_only_what_the_question_names() {
+    if !has_program("chromium") {
+        return;
+    }
+    let (node, (address, _)) = (Launch::new("n1").start(), service(503));
+    let rule = "[[rule]]\nname = 'r'\nsql = 'SELECT payload.n AS n FROM \"t\"'\nto = ['s']";
+    apply(&node, &format!("{rule}\n[[sink]]\nname = 's'\nhttp = '{address}'"));
+    for payload in ["no JSON", "{}", "{}"] {
+        assert_eq!(post(&node, "publish", json!({"topic": "t", "payload": payload, "qos": 1})).0, 200);
+    }
+    apply(&node, START);
+    let counts = || {
+        let sink = &node.call("GET", "/api/v1/sinks", "").1["sinks"][0];
+        ["dead_letters", "waiting"].map(|key| sink[key].as_u64().unwrap_or(0))
+    };
+    let mut browser = Browser::on("deleted", &node);
+    browser.click("Rules");
+    browser.evaluate("window.confirm = question => Boolean(window.asked = question)");
+    for (button, question, left) in
+        [("Discard them", "1 dead letter", [0, 2]), ("Discard the waiting rows", "2 waiting rows", [0, 0])]
+    {
+        browser.click(button);
+        browser.awaits(&format!("window.asked === 'Drop {question} permanently?'"));
+        processes::awaits(question, super::PATIENCE, || counts() == left);
+    }
+}

@@ -47,7 +47,7 @@ const COMMON: Key[] = [
   { name: "topics", label: "Filters that need no rule", type: "list", hint: "farm/#" },
   { name: "site", label: "Site that reaches it", hint: "all" },
   { name: "dead_letters", label: "Topic for dead letters" },
-  { name: "batch_rows", label: "Rows of a batch", type: "number", hint: "1000" },
+  { name: "batch_rows", label: "Rows of a batch", type: "number" },
   { name: "batch_wait_ms", label: "Wait for a batch, in ms", type: "number" },
   { name: "timeout_secs", label: "Timeout, in s", type: "number", hint: "30" },
 ];

@@ -68,6 +68,13 @@ export function SinkCard({ sink, changed, children }: SinkProps): JSX.Element {
           </Action>
         </div>
       )}
+      {!sink.kind && sink.waiting > 0 && (
+        <div class="row">
+          <Action confirm={`Drop ${counted(sink.waiting, "waiting row")} permanently?`} run={act("discard_rows")}>
+            Discard the waiting rows
+          </Action>
+        </div>
+      )}
       {letters.length > 0 && (
         <Table
           columns={["Reason", "Content"]}
