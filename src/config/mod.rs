@@ -322,9 +322,9 @@ pub struct Config {
     /// loopback only.
     pub cookies: Vec<Cookie>,
     /// The files and variables that sinks and bridges of the cluster's configuration may read on this node. Write
-    /// `file:/PATH` for a file or a directory, `env:NAME`, `env:PREFIX*`, or `none`. Empty: all of them, so an operator who
-    /// may apply a configuration can have them sent anywhere. The node's own secrets and its data directory are never among
-    /// them.
+    /// `file:/PATH` for a file or a directory, `env:NAME`, `env:PREFIX*`, `default`, or `none`. Empty is `default`:
+    /// /etc/rumormq, /run/secrets, systemd's credentials, `SINK_*` and `PGPASSWORD`. An operator who may apply a
+    /// configuration can have them sent anywhere. The node's own secrets and its data directory are never among them.
     pub secret_sources: Vec<SecretSource>,
     /// The files from which secret settings were read, and the configuration file.
     #[doc(hidden)]

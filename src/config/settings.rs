@@ -396,7 +396,7 @@ pub const SETTINGS: &[Setting] = &[
         Cluster,
         "secret_sources",
         "SOURCE",
-        "The secrets that the cluster's configuration may read on this node: file:/PATH, env:NAME, env:PREFIX* or none; may be repeated",
+        "The secrets that the cluster's configuration may read on this node: file:/PATH, env:NAME, env:PREFIX*, default or none; may be repeated",
         |c| &mut c.secret_sources,
     ),
     text(

@@ -30,7 +30,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 pub use config::SinkConfig;
-pub(crate) use credentials::{SecretAccessPolicy, SinkSecretSource};
+pub(crate) use credentials::{SecretAccessPolicy, SecretUse, SinkSecretSource};
 pub use dead_letters::{SinkAction, SinkCommandResult};
 use delivery::Sink;
 pub use delivery::SinkStatus;

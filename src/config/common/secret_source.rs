@@ -12,13 +12,15 @@ pub enum SecretSource {
     File(PathBuf),
     /// `env:NAME`: this variable. A name that ends with `*` stands for all that begin like it.
     Variable(String),
+    /// `default`: the usual places for secrets, which an empty list stands for.
+    Default,
     /// `none`: it allows nothing, and makes a list that is not empty.
     Nothing,
 }
 
 /// The text is not a source of secrets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("not one of file:/ABSOLUTE/PATH, env:NAME, env:PREFIX* and none")]
+#[error("not one of file:/ABSOLUTE/PATH, env:NAME, env:PREFIX*, default and none")]
 pub struct InvalidSecretSource;
 
 impl FromStr for SecretSource {
@@ -31,6 +33,7 @@ impl FromStr for SecretSource {
             "env" if !name.is_empty() && !name.strip_suffix('*').unwrap_or(name).contains('*') => {
                 Ok(SecretSource::Variable(name.to_owned()))
             }
+            "default" if name.is_empty() => Ok(SecretSource::Default),
             "none" if name.is_empty() => Ok(SecretSource::Nothing),
             _ => Err(InvalidSecretSource),
         }
@@ -42,6 +45,7 @@ impl fmt::Display for SecretSource {
         match self {
             SecretSource::File(path) => write!(f, "file:{}", path.display()),
             SecretSource::Variable(name) => write!(f, "env:{name}"),
+            SecretSource::Default => f.write_str("default"),
             SecretSource::Nothing => f.write_str("none"),
         }
     }

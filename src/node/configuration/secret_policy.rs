@@ -10,19 +10,30 @@ use std::path::{Component, Path, PathBuf};
 use zeroize::Zeroizing;
 
 use crate::config::{AdminToken, BridgeConfig, Config, Cookie, SETTINGS, SecretSource, Sources, unquoted};
-use crate::sink::{SecretAccessPolicy, SinkSecretSource};
+use crate::sink::{SecretAccessPolicy, SecretUse, SinkSecretSource};
 use crate::store::COOKIE_FILE;
 use crate::text_file::{self, TextFileKind};
 
-const SECRET_SOURCE_UNLISTED_ERROR: &str =
-    "it is not among the node's secret_sources: name one that is, or add it there";
+/// The usual places for secrets, beside the credentials that systemd gives to the service.
+const DEFAULT_SECRET_DIRECTORIES: [&str; 2] = ["/etc/rumormq", "/run/secrets/rumormq"];
+const DEFAULT_SECRET_VARIABLES: [&str; 2] = ["SINK_*", "PGPASSWORD"];
+/// Docker and Podman put a container's secrets here. Its subdirectories have the platform's own, such as Kubernetes' token.
+const CONTAINER_SECRETS_DIRECTORY: &str = "/run/secrets";
+
+const FILE_UNLISTED_ERROR: &str = "it, or the target of its link, is not among the node's secret_sources (by default /etc/rumormq, \
+    /run/secrets and systemd's credentials): move it there, or set secret_sources = [\"default\", \"file:/PATH\"] on each node";
+const VARIABLE_UNLISTED_ERROR: &str = "it is not among the node's secret_sources (by default SINK_* and PGPASSWORD): rename it, or \
+    set secret_sources = [\"default\", \"env:NAME\"] on each node";
 const NODE_OWN_SECRET_ERROR: &str = "it has a secret of the node itself: give the target a secret of its own";
 const SECRET_IN_DATA_DIR_ERROR: &str = "it is in the node's data directory: keep secrets elsewhere";
 const SECRET_NOT_PLAIN_FILE_ERROR: &str = "it is not a plain file";
 
 /// The node's own secrets, and the sources that its operator allows.
 pub(super) struct SecretSourcePolicy {
-    sources: Vec<SecretSource>,
+    /// The files, directories and variables that may be named.
+    files: Vec<PathBuf>,
+    variables: Vec<String>,
+    allows_container_secrets: bool,
     own_files: Vec<PathBuf>,
     /// The keys of its certificates. A sink or a bridge may use them for TLS, and for nothing else.
     own_keys: Vec<PathBuf>,
@@ -37,8 +48,26 @@ impl SecretSourcePolicy {
         let of_listeners =
             own.listener.iter().filter_map(|it| it.override_text("tls_key_file")).map(PathBuf::from);
         let keys = own.tls_key_file.iter().chain(&own.cluster_tls_key_file);
+        let has_default =
+            own.secret_sources.is_empty() || own.secret_sources.contains(&SecretSource::Default);
+        let (mut files, mut variables) = (Vec::new(), Vec::new());
+        if has_default {
+            let of_systemd = std::env::var_os("CREDENTIALS_DIRECTORY").map(PathBuf::from);
+            files.extend(DEFAULT_SECRET_DIRECTORIES.map(PathBuf::from));
+            files.extend(of_systemd.filter(|path| path.is_absolute()));
+            variables.extend(DEFAULT_SECRET_VARIABLES.map(str::to_owned));
+        }
+        for source in &own.secret_sources {
+            match source {
+                SecretSource::File(path) => files.push(path.clone()),
+                SecretSource::Variable(name) => variables.push(name.clone()),
+                SecretSource::Default | SecretSource::Nothing => {}
+            }
+        }
         SecretSourcePolicy {
-            sources: own.secret_sources.clone(),
+            files,
+            variables,
+            allows_container_secrets: has_default,
             own_files: own.secret_files.clone(),
             own_keys: keys.cloned().chain(of_listeners).collect(),
             data_dir: own.data_dir.clone(),
@@ -49,22 +78,25 @@ impl SecretSourcePolicy {
 
     /// Checks all files of a bridge. It blocks.
     pub fn check_bridge(&self, bridge: &BridgeConfig) -> Result<(), String> {
-        let identities = bridge.tls.iter().flat_map(|tls| &tls.identity);
-        let mut identity = identities.flat_map(|(certificate, key)| [certificate, key]);
-        let mut others = bridge.tls.iter().map(|tls| &tls.ca_file).chain(&bridge.password_file);
+        let identity =
+            bridge.tls.iter().flat_map(|tls| &tls.identity).flat_map(|(certificate, key)| [certificate, key]);
+        let authorities = bridge.tls.iter().map(|tls| (&tls.ca_file, SecretUse::Authorities));
+        let password = bridge.password_file.iter().map(|path| (path, SecretUse::Sent));
         let checked = identity
-            .try_for_each(|path| self.check_identity(path))
-            .and_then(|()| others.try_for_each(|path| self.check(&SinkSecretSource::File(path.clone()))));
+            .map(|path| (path, SecretUse::Identity))
+            .chain(authorities)
+            .chain(password)
+            .try_for_each(|(path, usage)| self.check(&SinkSecretSource::File(path.clone()), usage));
         checked.map_err(|reason| format!("bridge {}: {reason}", bridge.name))
     }
 
     fn check_variable(&self, name: &str) -> Result<(), &'static str> {
-        self.check_listed(|source| match source {
-            SecretSource::Variable(listed) => {
-                listed.strip_suffix('*').map_or(name == listed, |prefix| name.starts_with(prefix))
-            }
-            _ => false,
-        })?;
+        let is_meant = |listed: &String| {
+            listed.strip_suffix('*').map_or(name == listed, |prefix| name.starts_with(prefix))
+        };
+        if !self.variables.iter().any(is_meant) {
+            return Err(VARIABLE_UNLISTED_ERROR);
+        }
         // The C library answers `A=b` with the rest of a variable A that begins with `b=`.
         if name.contains('=') {
             return Err("that is not the name of a variable");
@@ -78,16 +110,16 @@ impl SecretSourcePolicy {
         }
     }
 
-    /// Checks a file. One that is missing passes if its place does, and fails when it is read. It must not be among
-    /// `keys`.
-    fn check_file(&self, path: &Path, keys: &[PathBuf]) -> Result<(), &'static str> {
+    /// Checks a file. One that is missing passes if its place does, and fails when it is read.
+    fn check_file(&self, path: &Path, usage: SecretUse) -> Result<(), &'static str> {
         let real = canonicalize_allow_missing(path);
-        self.check_listed(|source| match (source, &real) {
-            (SecretSource::File(listed), Some(real)) => {
-                canonicalize_allow_missing(listed).is_some_and(|it| real.starts_with(it))
-            }
-            _ => false,
-        })?;
+        // The name counts, too: another account could redirect a link in another place between this check and the reading.
+        let places = [std::path::absolute(path).ok(), real.clone()];
+        if usage != SecretUse::Authorities
+            && !places.iter().all(|it| it.as_ref().is_some_and(|it| self.is_listed(it)))
+        {
+            return Err(FILE_UNLISTED_ERROR);
+        }
         let real = real.ok_or("its directory is missing")?;
         if ["/proc", "/sys"].iter().any(|system| real.starts_with(system)) {
             return Err(SECRET_NOT_PLAIN_FILE_ERROR);
@@ -104,6 +136,7 @@ impl SecretSourcePolicy {
             return Err(SECRET_IN_DATA_DIR_ERROR);
         }
         let content = text_file::read_bytes(path, TextFileKind::SECRET).map(Zeroizing::new);
+        let keys = self.own_keys.iter().filter(|_| usage == SecretUse::Sent);
         let is_own = self.own_files.iter().chain(keys).any(|own| is_same_file(own, path));
         if is_own || content.is_ok_and(|content| self.has_own_secret(&content)) {
             Err(NODE_OWN_SECRET_ERROR)
@@ -112,12 +145,16 @@ impl SecretSourcePolicy {
         }
     }
 
-    fn check_listed(&self, allows: impl Fn(&SecretSource) -> bool) -> Result<(), &'static str> {
-        if self.sources.is_empty() || self.sources.iter().any(allows) {
-            Ok(())
-        } else {
-            Err(SECRET_SOURCE_UNLISTED_ERROR)
-        }
+    /// Returns whether an absolute path is in an allowed place. It does not follow the links of that path.
+    fn is_listed(&self, path: &Path) -> bool {
+        let is_below = |listed: &PathBuf| {
+            path.starts_with(listed)
+                || canonicalize_allow_missing(listed).is_some_and(|real| path.starts_with(real))
+        };
+        let is_of_container =
+            self.allows_container_secrets && path.parent() == Some(Path::new(CONTAINER_SECRETS_DIRECTORY));
+        path.components().all(|part| part != Component::ParentDir)
+            && (is_of_container || self.files.iter().any(is_below))
     }
 
     /// Returns whether a line is a cookie or a token, or ends with one as in a header or a file of variables.
@@ -140,21 +177,14 @@ impl SecretSourcePolicy {
 }
 
 impl SecretAccessPolicy for SecretSourcePolicy {
-    fn check(&self, secret: &SinkSecretSource) -> Result<(), String> {
+    fn check(&self, secret: &SinkSecretSource, usage: SecretUse) -> Result<(), String> {
         let checked = match secret {
-            SinkSecretSource::File(path) => self.check_file(path, &self.own_keys),
+            SinkSecretSource::File(path) => self.check_file(path, usage),
             SinkSecretSource::Variable(name) => self.check_variable(name),
         };
-        checked.map_err(|reason| refusal(secret, reason))
+        checked
+            .map_err(|reason| format!("the cluster's configuration may not name {secret}, because {reason}"))
     }
-
-    fn check_identity(&self, path: &Path) -> Result<(), String> {
-        self.check_file(path, &[]).map_err(|reason| refusal(&SinkSecretSource::File(path.to_owned()), reason))
-    }
-}
-
-fn refusal(secret: &SinkSecretSource, reason: &str) -> String {
-    format!("the cluster's configuration may not name {secret}, because {reason}")
 }
 
 /// Returns an absolute path without links and `..`. Its end may be missing, unless that has `..`.
@@ -183,4 +213,22 @@ fn has_file(directory: &Path, file: &Metadata) -> bool {
 
 fn inode(file: &Metadata) -> (u64, u64) {
     (file.dev(), file.ino())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_default_places_do_not_have_the_tokens_of_the_platform() {
+        let policy = SecretSourcePolicy::of(&Config::default());
+        let is_listed = |path| policy.is_listed(Path::new(path));
+        assert_eq!(
+            ["/etc/rumormq/sinks/a", "/run/secrets/a", "/run/secrets/rumormq/a"].map(is_listed),
+            [true; 3]
+        );
+        let others =
+            ["/run/secrets/kubernetes.io/serviceaccount/token", "/etc/rumormq/../shadow", "/etc/rumormq-a"];
+        assert_eq!(others.map(is_listed), [false; 3]);
+    }
 }

@@ -53,12 +53,18 @@ pub enum SinkSecretSource {
 /// A limit on the files and variables that a sink may read.
 pub trait SecretAccessPolicy: Send + Sync {
     /// Returns the reason why a secret must not be read, if there is one. It blocks.
-    fn check(&self, secret: &SinkSecretSource) -> Result<(), String>;
+    fn check(&self, secret: &SinkSecretSource, usage: SecretUse) -> Result<(), String>;
+}
 
-    /// Like [`SecretAccessPolicy::check`], for the certificate or the key of a TLS client. A handshake does not send the key.
-    fn check_identity(&self, path: &Path) -> Result<(), String> {
-        self.check(&SinkSecretSource::File(path.to_owned()))
-    }
+/// The use of a file or variable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SecretUse {
+    /// The server gets its content.
+    Sent,
+    /// The certificate or the key of a TLS client. The server sees proof of the key, and not the key.
+    Identity,
+    /// The certificates that a server is checked against. Nothing of them is sent.
+    Authorities,
 }
 
 /// The content of a sink's secrets and certificates.
@@ -75,10 +81,7 @@ impl SinkCredentials {
     /// Reads the files and variables. It blocks.
     pub fn read(&self) -> Result<SinkSecrets, String> {
         if let Some(gate) = &self.gate {
-            self.all().try_for_each(|(secret, is_identity)| match &secret {
-                SinkSecretSource::File(path) if is_identity => gate.check_identity(path),
-                _ => gate.check(&secret),
-            })?;
+            self.all().try_for_each(|(secret, usage)| gate.check(&secret, usage))?;
         }
         let headers = self.header_file.as_ref().map(|path| {
             let text = text_file::read(path, TextFileKind::SECRET).map_err(|error| error.to_string());
@@ -102,8 +105,8 @@ impl SinkCredentials {
         })
     }
 
-    /// Returns all files and variables that are read, each with whether it is the certificate or its key.
-    fn all(&self) -> impl Iterator<Item = (SinkSecretSource, bool)> {
+    /// Returns all files and variables that are read, each with its use.
+    fn all(&self) -> impl Iterator<Item = (SinkSecretSource, SecretUse)> {
         // A new field does not compile until it is listed here.
         let SinkCredentials {
             username: _,
@@ -116,12 +119,13 @@ impl SinkCredentials {
             references,
             gate: _,
         } = self;
-        let files = header_file.iter().chain(ca_file).cloned().map(SinkSecretSource::File);
-        let others = password.iter().chain(token).chain(references).cloned().chain(files);
+        let file = |path: &PathBuf| SinkSecretSource::File(path.clone());
+        let sent =
+            password.iter().chain(token).chain(references).cloned().chain(header_file.iter().map(file));
         let identity = identity.iter().flat_map(|(certificate, key)| [certificate, key]);
-        others
-            .map(|secret| (secret, false))
-            .chain(identity.map(|path| (SinkSecretSource::File(path.clone()), true)))
+        sent.map(|secret| (secret, SecretUse::Sent))
+            .chain(identity.map(move |path| (file(path), SecretUse::Identity)))
+            .chain(ca_file.iter().map(move |path| (file(path), SecretUse::Authorities)))
     }
 }
 

@@ -125,7 +125,7 @@ fn a_node_that_has_never_reached_its_cluster_says_so_and_replaces_nothing() {
 
 #[test]
 fn nodes_that_differ_are_named_and_one_that_lacks_a_secret_stops_a_change() {
-    let first = Launch::new("n1").environment("SECRET_OF_SINK", "s").start();
+    let first = Launch::new("n1").environment("SINK_SECRET", "s").start();
     let second = Launch::new("n2").flag("--max-inflight", "5").join(first.cluster_addr()).start();
     await_converged(&[&first, &second]);
     let said = rumormq(&["status", "--http", &http(&first)]).1;
@@ -136,7 +136,7 @@ fn nodes_that_differ_are_named_and_one_that_lacks_a_secret_stops_a_change() {
 
     let apply = |text: &str| first.call("POST", "/api/v1/config", &json!({"text": text}).to_string());
     let (status, answer) =
-        apply("[[sink]]\nname = 's'\nhttp = 'http://127.0.0.1:1/'\ntoken_env = 'SECRET_OF_SINK'");
+        apply("[[sink]]\nname = 's'\nhttp = 'http://127.0.0.1:1/'\ntoken_env = 'SINK_SECRET'");
     assert!(
         status == 400 && answer["error"].to_string().contains(&format!("on {}: ", second.name())),
         "{answer}"
@@ -166,7 +166,8 @@ fn the_drops_of_a_bridge_are_reported_and_so_is_a_node_that_could_not_take_it_ov
     let directory = directory("refused");
     let (acl, secret) = (write(&directory, "far.acl", "topic other\n"), write(&directory, "secret", "s"));
     let far = Launch::new("far").flag("--cluster-name", "far").flag("--acl-file", &acl).start();
-    let first = Launch::new("n1").start();
+    let launch = |name| Launch::new(name).environment("CREDENTIALS_DIRECTORY", &directory.to_string_lossy());
+    let first = launch("n1").start();
     let text = format!(
         "[[bridge]]\nname = 'b'\naddress = '{}'\nusername = 'u'\npassword_file = '{secret}'\n\
          topics = [{{filter = 'up', direction = 'out', qos = 1}}]",
@@ -177,7 +178,7 @@ fn the_drops_of_a_bridge_are_reported_and_so_is_a_node_that_could_not_take_it_ov
     publish_numbers(&mut connect(&first, "p"), "up", Q1, 0..1, 1);
     says("a bridge has refused them");
     std::fs::remove_file(secret).expect("it exists");
-    let _second = Launch::new("n2").join(first.cluster_addr()).start();
+    let _second = launch("n2").join(first.cluster_addr()).start();
     says("does not work on n2");
 }
 

@@ -73,6 +73,11 @@ fn publish(node: &Process, topic: &str) {
     assert_eq!(node.call("POST", "/api/v1/publish", &message.to_string()).0, 200);
 }
 
+/// Returns a node with default settings, to which systemd gives the files in this directory.
+fn with_credentials(name: &str, directory: &Path) -> Launch {
+    Launch::new(name).environment("CREDENTIALS_DIRECTORY", &directory.to_string_lossy())
+}
+
 fn findings(node: &Process) -> String {
     node.call("GET", "/api/v1/overview", "").1["findings"].to_string()
 }
@@ -80,16 +85,16 @@ fn findings(node: &Process) -> String {
 #[test]
 fn a_reference_takes_the_place_of_a_secret_and_is_never_shown() {
     let (directory, (address, requests)) = (directory("reference"), service(400));
-    let node = Launch::new("n1").environment("SIG", "first+secret/=").start();
+    let node = with_credentials("n1", &directory).environment("SINK_SIG", "first+secret/=").start();
     refuses(&node, &sink(&format!("{address}/?sig=abc"), ""), "${env:NAME}");
     refuses(&node, &sink(&format!("{address}/"), "headers = {x-functions-key = 'abc'}"), "x-functions-key");
 
     let key = write(&directory, "key", "second-secret\r\n");
     let headers = format!("refused_statuses = [400]\nheaders = {{x-functions-key = '${{file:{key}}}'}}");
-    assert_eq!(apply(&node, &sink(&format!("{address}/${{topic}}?sig=${{env:SIG}}"), &headers)), "");
-    publish(&node, "t/${env:SIG}");
+    assert_eq!(apply(&node, &sink(&format!("{address}/${{topic}}?sig=${{env:SINK_SIG}}"), &headers)), "");
+    publish(&node, "t/${env:SINK_SIG}");
     let request = requests.recv_timeout(PATIENCE).expect("a request");
-    assert!(request.starts_with("POST /t%2F%24%7Benv%3ASIG%7D?sig=first%2Bsecret%2F%3D "), "{request}");
+    assert!(request.starts_with("POST /t%2F%24%7Benv%3ASINK_SIG%7D?sig=first%2Bsecret%2F%3D "), "{request}");
     assert!(request.contains("x-functions-key: second-secret"), "{request}");
 
     let letters = || node.call("POST", "/api/v1/sinks/s", r#"{"action": "show"}"#).1["letters"].to_string();
@@ -111,6 +116,7 @@ fn the_secrets_of_the_node_itself_cannot_be_named() {
     let node = Launch::new("n1")
         .cookie(COOKIE)
         .environment("COPY", COOKIE)
+        .flag("--secret-sources", "file:/,env:*")
         .flag("--data-dir", &path("data"))
         .flag("--jwt-key-file", &write(&directory, "jwt", "a key of thirty-two bytes or more"))
         .flag("--config", &write(&directory, "own.toml", ""))
@@ -119,8 +125,17 @@ fn the_secrets_of_the_node_itself_cannot_be_named() {
     symlink(path("jwt"), path("soft")).expect("a link");
     fs::hard_link(path("jwt"), path("hard")).expect("a link");
     fs::hard_link(write(&directory, "data/note", "n"), path("of-data")).expect("a link");
-    let files =
-        ["jwt", "own.toml", "variables", "soft", "hard", "of-data", "sinks/../data/note", "data/later"];
+    let files = [
+        "jwt",
+        "own.toml",
+        "variables",
+        "soft",
+        "hard",
+        "of-data",
+        "data/note",
+        "sinks/../data/note",
+        "data/later",
+    ];
     for file in files.map(path).into_iter().chain(["/proc/self/environ".to_owned(), "/dev/null".to_owned()]) {
         for keys in [format!("token_file = '{file}'"), format!("headers = {{a = '${{file:{file}}}'}}")] {
             refuses(&node, &sink(&address, &keys), "may not name");
@@ -191,4 +206,66 @@ fn a_stored_secret_keeps_running_with_a_warning() {
     assert!(!findings(&node).contains("does not work"));
     publish(&node, "t");
     assert!(requests.recv_timeout(PATIENCE).expect("a request").starts_with("POST /?sig=abc "));
+}
+
+#[test]
+fn by_default_only_the_usual_places_can_be_named() {
+    let (directory, (address, requests)) = (directory("default"), service(200));
+    let (address, path) =
+        (address.to_string(), |name: &str| directory.join(name).to_string_lossy().into_owned());
+    let (inside, outside) =
+        (write(&directory, "sinks/a", "inside"), write(&directory, "other", "X-Key: outside"));
+    symlink(&outside, path("sinks/outwards")).expect("a link");
+    symlink(&inside, path("inwards")).expect("a link");
+    let node = with_credentials("n1", &directory.join("sinks")).environment("OTHER", "outside").start();
+    let variables = ["token_env = 'OTHER'", "headers = {a = '${env:OTHER}'}"].map(str::to_owned);
+    variables.iter().for_each(|keys| refuses(&node, &sink(&address, keys), "secret_sources = ["));
+    for file in ["other", "sinks/../other", "sinks/outwards", "inwards"].map(path) {
+        let texts = [
+            sink(&address, &format!("token_file = '{file}'")),
+            sink(&address, &format!("username = 'u'\npassword_file = '{file}'")),
+            sink(&address, &format!("header_file = '{file}'")),
+            sink(&format!("{address}/${{file:{file}}}"), ""),
+            sink(&address, &format!("tls_certificate_file = '{file}'\ntls_key_file = '{file}'"))
+                .replace("http:", "https:"),
+            bridge(&address, &file),
+        ];
+        texts.iter().for_each(|text| refuses(&node, text, "secret_sources = ["));
+        let draft = json!({"name": "s", "http": format!("http://{address}"), "token_file": file});
+        let (status, answer) =
+            node.call("POST", "/api/v1/config/test-sink", &json!({"list": "sink", "to": draft}).to_string());
+        assert!(status == 400 && answer.to_string().contains("secret_sources"), "{answer}");
+    }
+    let authorities = sink(&address, &format!("tls_ca_file = '{outside}'")).replace("http:", "https:");
+    refuses(&node, &authorities, "has no certificate");
+    assert_eq!(apply(&node, &sink(&address, &format!("token_file = '{inside}'"))), "");
+    publish(&node, "t");
+    assert!(requests.recv_timeout(PATIENCE).expect("a request").contains("Bearer inside"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn rows_wait_while_a_stored_text_names_another_place() {
+    let (directory, (address, requests)) = (directory("stored"), service(200));
+    let text =
+        sink(&address.to_string(), &format!("token_file = '{}'", write(&directory, "token", "elsewhere")));
+    let launch = |sources: &str| {
+        let own = write(&directory, "own.toml", &format!("[cluster]\n{sources}"));
+        Launch::new("n1")
+            .flag("--data-dir", &directory.join("data").to_string_lossy())
+            .flag("--config", &own)
+            .start()
+    };
+    let sources = format!("secret_sources = ['default', 'file:{}']", directory.display());
+    let node = launch(&sources);
+    assert_eq!(apply(&node, &text), "");
+    drop(node);
+
+    let node = launch("");
+    publish(&node, "t");
+    awaits("the row waits", PATIENCE, || node.page("/api/v1/sinks").contains("set secret_sources = ["));
+    assert!(findings(&node).contains("set secret_sources = [") && requests.try_recv().is_err());
+    write(&directory, "own.toml", &format!("[cluster]\n{sources}"));
+    node.hang_up();
+    assert!(requests.recv_timeout(PATIENCE).expect("a request").contains("Bearer elsewhere"));
 }
