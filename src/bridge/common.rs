@@ -2,6 +2,7 @@
 //! all nodes, and moves between them like the session of a client.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
@@ -29,6 +30,11 @@ impl ClusterConfigBridges {
     pub(super) fn new(node: &BridgeContext) -> ClusterConfigBridges {
         let node = BridgeContext { name: owner(&node.cluster), is_common: true, ..node.clone() };
         ClusterConfigBridges { node, running: BTreeMap::new() }
+    }
+
+    /// Has the bridges pass this check each time before they read their files. It may block.
+    pub fn confine(&mut self, check: impl Fn(&BridgeConfig) -> Result<(), String> + Send + Sync + 'static) {
+        self.node.file_check = Some(Arc::new(check));
     }
 
     /// Returns the client identifier of a bridge's session.

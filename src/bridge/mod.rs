@@ -86,8 +86,13 @@ struct BridgeContext {
     cluster: String,
     /// Whether the bridges come from the cluster's configuration, so that other nodes may take over their sessions.
     is_common: bool,
+    /// The check that such a bridge passes each time before it reads its files.
+    file_check: Option<BridgeFileCheck>,
     metrics: BridgeMetrics,
 }
+
+/// Returns the reason why a bridge may not read its files, if there is one. It blocks.
+type BridgeFileCheck = Arc<dyn Fn(&BridgeConfig) -> Result<(), String> + Send + Sync>;
 
 /// Read access to the health and the loss counters of a node's bridges.
 pub struct BridgeHealthReader(BridgeContext);
@@ -114,7 +119,14 @@ impl Bridges {
     ) -> Result<(Bridges, ClusterConfigBridges, BridgeHealthReader), BridgeSetupError> {
         let metrics = BridgeMetrics::new(&broker.context.metrics.registry);
         let (name, cluster) = (name.to_owned(), cluster.to_owned());
-        let node = BridgeContext { broker: broker.clone(), name, cluster, is_common: false, metrics };
+        let node = BridgeContext {
+            broker: broker.clone(),
+            name,
+            cluster,
+            is_common: false,
+            file_check: None,
+            metrics,
+        };
         let prepare = |config: &BridgeConfig| run::BridgeTask::new(config.clone(), options, node.clone());
         let (mut bridges, common) = (Bridges::default(), ClusterConfigBridges::new(&node));
         bridges.prepared = configs.iter().map(prepare).collect::<Result<_, _>>()?;
@@ -187,7 +199,7 @@ impl Bridges {
 
 /// Checks that the password and TLS files of a bridge can be used.
 pub fn check(config: &BridgeConfig, options: Option<&BridgeOptions>) -> Result<(), BridgeSetupError> {
-    remote::RemoteBrokerEndpoint::new(config, &options.cloned().unwrap_or_default()).map(drop)
+    remote::RemoteBrokerEndpoint::new(config, &options.cloned().unwrap_or_default(), None).map(drop)
 }
 
 impl BridgeHealthReader {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
+use super::BridgeFileCheck;
 use super::config::{BridgeConfig, BridgeOptions, BridgeTls};
 use crate::machine::{socket, spawn_blocking};
 use crate::net::packet_stream::Stream;
@@ -44,6 +45,9 @@ pub enum BridgeSetupError {
         /// Why TLS cannot be set up.
         reason: String,
     },
+    /// The cluster's configuration names a file that it may not name.
+    #[error("{0}")]
+    Forbidden(String),
     /// The node cannot be an edge.
     #[error("edge_token_file: {0}")]
     Edge(String),
@@ -64,7 +68,9 @@ impl RemoteBrokerEndpoint {
     pub fn new(
         config: &BridgeConfig,
         options: &BridgeOptions,
+        check: Option<&BridgeFileCheck>,
     ) -> Result<RemoteBrokerEndpoint, BridgeSetupError> {
+        check.map_or(Ok(()), |check| check(config)).map_err(BridgeSetupError::Forbidden)?;
         let tls = config.tls.as_ref().map(|tls| connector(config, tls, options)).transpose()?;
         let read = |path: &PathBuf| {
             let failed =
@@ -77,12 +83,17 @@ impl RemoteBrokerEndpoint {
 
     /// Reads the password and TLS files again, which may have been renewed. After an error the former content stays in
     /// use.
-    pub async fn read_again(&mut self, config: &BridgeConfig, options: &BridgeOptions) {
+    pub async fn read_again(
+        &mut self,
+        config: &BridgeConfig,
+        options: &BridgeOptions,
+        check: Option<BridgeFileCheck>,
+    ) {
         if self.tls.is_none() && self.password.is_none() {
             return;
         }
         let (config, options) = (config.clone(), options.clone());
-        match spawn_blocking(move || RemoteBrokerEndpoint::new(&config, &options)).await {
+        match spawn_blocking(move || RemoteBrokerEndpoint::new(&config, &options, check.as_ref())).await {
             Ok(Ok(read)) => *self = RemoteBrokerEndpoint { turn: self.turn, ..read },
             Ok(Err(error)) => {
                 tracing::warn!("{error}; the bridge goes on with what it has read before: correct the file")

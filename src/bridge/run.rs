@@ -147,7 +147,7 @@ impl BridgeConnectionPair {
         options: BridgeOptions,
         node: BridgeContext,
     ) -> Result<BridgeConnectionPair, BridgeSetupError> {
-        let remote = RemoteBrokerEndpoint::new(&config, &options)?;
+        let remote = RemoteBrokerEndpoint::new(&config, &options, node.file_check.as_ref())?;
         Ok(BridgeConnectionPair::new(EdgePriorityLane::Ordinary, config, options, node, remote))
     }
 

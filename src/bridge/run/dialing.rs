@@ -24,7 +24,7 @@ impl BridgeConnectionPair {
     pub(super) async fn connect_remote(
         &mut self,
     ) -> Result<(PacketStream, ConnAckLimits), BridgeConnectionError> {
-        self.remote.read_again(&self.config, &self.options).await;
+        self.remote.read_again(&self.config, &self.options, self.node.file_check.clone()).await;
         if !std::mem::take(&mut self.lacks_bridge_bit) {
             let mut is_tried_without = false;
             loop {

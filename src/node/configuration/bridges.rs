@@ -38,8 +38,13 @@ impl BridgePlacement {
     pub fn new(
         configuration: Arc<ConfigApplier>,
         cluster: Arc<Cluster>,
-        bridges: ClusterConfigBridges,
+        mut bridges: ClusterConfigBridges,
     ) -> Arc<BridgePlacement> {
+        let in_force = configuration.in_force.subscribe();
+        bridges.confine(move |bridge| {
+            let policy = in_force.borrow().secret_policy.clone();
+            policy.check_bridge(bridge)
+        });
         let placed =
             Some(BridgePlacementState { bridges, orphaned: BTreeMap::new(), minority_since: None }).into();
         Arc::new(BridgePlacement { configuration, cluster, placed, faults: Mutex::default() })

@@ -52,6 +52,7 @@ pub(super) struct ActiveConfig {
     unfit_bridges: BTreeMap<String, String>,
     /// The bridges of the cluster that name files which they may not read here, each with the reason. They do not run.
     forbidden_bridges: BTreeMap<String, String>,
+    secret_policy: Arc<SecretSourcePolicy>,
     /// The values that should be the same on all nodes of the site.
     pub agreed: BTreeMap<String, String>,
 }
@@ -89,7 +90,17 @@ impl ActiveConfig {
             }
         }
         let agreed = config.values_that_should_agree();
-        ActiveConfig { agreed, own, revision, common, config, faults, unfit_bridges, forbidden_bridges }
+        ActiveConfig {
+            agreed,
+            own,
+            revision,
+            common,
+            config,
+            faults,
+            unfit_bridges,
+            forbidden_bridges,
+            secret_policy: policy,
+        }
     }
 
     fn bridge(&self, name: &str) -> Option<&BridgeConfig> {

@@ -269,3 +269,20 @@ fn rows_wait_while_a_stored_text_names_another_place() {
     node.hang_up();
     assert!(requests.recv_timeout(PATIENCE).expect("a request").contains("Bearer elsewhere"));
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_bridge_does_not_follow_a_link_that_replaces_its_password_file() {
+    let (directory, broker) = (directory("bridge"), TcpListener::bind("127.0.0.1:0").expect("a port"));
+    let (inside, outside) = (write(&directory, "sinks/a", "inside"), write(&directory, "other", "outside"));
+    let node = with_credentials("n1", &directory.join("sinks")).start();
+    assert_eq!(apply(&node, &bridge(&broker.local_addr().expect("bound").to_string(), &inside)), "");
+    symlink(&outside, directory.join("link")).expect("a link");
+    fs::rename(directory.join("link"), &inside).expect("moved");
+    for stream in broker.incoming().take(3) {
+        let mut connect = [0; 500];
+        let length = stream.and_then(|mut it| it.read(&mut connect)).expect("CONNECT");
+        assert!(connect[..length].ends_with(b"inside"));
+    }
+    node.logs(&["secret_sources"]);
+}
