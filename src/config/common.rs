@@ -47,7 +47,8 @@ impl CommonConfig {
             (common.values.acl_file, common.acl_text) =
                 (Some(Arc::new(acl.unwrap_or_default())), value.map(Into::into));
         }
-        let file = ConfigFile::parse(Path::new(name), &rest, &mut common.values);
+        let is_common = |list: &str| ["rule", "sink", "bridge", "queue", "history", "grant"].contains(&list);
+        let file = ConfigFile::parse_with_lists(Path::new(name), &rest, &mut common.values, is_common);
         mistakes.extend(file.errors.iter().map(ToString::to_string));
         for setting in SETTINGS {
             let Some((origin, value)) = file.value(setting) else { continue };
@@ -62,11 +63,7 @@ impl CommonConfig {
                 Err(reason) => mistakes.push(format!("{origin}: {reason}")),
             }
         }
-        for (list, place) in file
-            .lists
-            .iter()
-            .filter(|(list, _)| !["rule", "sink", "bridge", "queue", "history", "grant"].contains(list))
-        {
+        for (list, place) in file.lists.iter().filter(|(list, _)| !is_common(list)) {
             mistakes.push(format!(
                 "{place}: [[{list}]] is set on each node, and not for the cluster: leave it out"
             ));

@@ -45,8 +45,20 @@ impl ConfigFile {
 
     /// Parses the content of the file at `path`.
     pub(super) fn parse(path: &Path, content: &str, config: &mut Config) -> ConfigFile {
+        ConfigFile::parse_with_lists(path, content, config, |_| true)
+    }
+
+    /// Like [`ConfigFile::parse`], and reads the tables of only some lists. The others get only their places noted, so that
+    /// no file is opened for them.
+    pub(super) fn parse_with_lists(
+        path: &Path,
+        content: &str,
+        config: &mut Config,
+        reads_list: fn(&str) -> bool,
+    ) -> ConfigFile {
         let line_ends = content.match_indices('\n').map(|(end, _)| end).collect();
-        let parser = ConfigParser { path, content, line_ends, file: ConfigFile::default(), config };
+        let parser =
+            ConfigParser { path, content, line_ends, file: ConfigFile::default(), config, reads_list };
         parser.parse().detect_other_broker_format(path, content)
     }
 
@@ -76,6 +88,7 @@ struct ConfigParser<'a> {
     line_ends: Vec<usize>,
     file: ConfigFile,
     config: &'a mut Config,
+    reads_list: fn(&str) -> bool,
 }
 
 type TomlKey<'a> = Spanned<DeString<'a>>;
@@ -139,6 +152,10 @@ impl ConfigParser<'_> {
         for (number, table) in (1..).zip(tables) {
             if self.has_too_many_errors() {
                 break;
+            }
+            if !(self.reads_list)(list.name) {
+                self.file.lists.push((list.name, self.place(table.span())));
+                continue;
             }
             let unknown = self.unknown_keys(list, &table);
             if !unknown.is_empty() {

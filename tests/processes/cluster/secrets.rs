@@ -286,3 +286,12 @@ fn a_bridge_does_not_follow_a_link_that_replaces_its_password_file() {
     }
     node.logs(&["secret_sources"]);
 }
+
+#[test]
+fn an_error_does_not_quote_the_file_of_a_listener() {
+    let file = write(&directory("listener"), "other", "outside");
+    let text =
+        format!("[[listener]]\nname = 'l'\nprotocol = 'mqtt'\naddress = '127.0.0.1:0'\nacl_file = '{file}'");
+    let refusal = apply(&Launch::new("n1").start(), &text);
+    assert!(refusal.contains("is set on each node") && !refusal.contains("outside"), "{refusal}");
+}
