@@ -67,7 +67,7 @@ pub enum AclRefusal {
     /// A rule denies it, and disconnects the client.
     #[error("line {0} of the ACL file denies it and disconnects the client")]
     Disconnected(u32),
-    /// A rule with `eq` denies the subscription.
+    /// A rule with `eq`, or `deny-wildcards`, denies the subscription.
     #[error("line {0} of the ACL file denies this very filter")]
     FilterDenied(u32),
     /// No rule allows it.
@@ -180,7 +180,7 @@ impl Acl {
         self.decomposed_line
     }
 
-    /// Returns whether there are rules with `eq`.
+    /// Returns whether there are rules about the filter of a subscription: `eq` and `deny-wildcards`.
     pub fn has_exact_rules(&self) -> bool {
         self.index.has_exact_rules()
     }

@@ -601,7 +601,7 @@ fn an_invalid_rule() {
         Launch::new("n1").flag("--acl-file", &rules),
         2,
         &[
-            "rules: line 2: \"topics\" is none of user, superuser, client, role, everyone, topic, pattern and order",
+            "rules: line 2: \"topics\" is none of user, superuser, client, role, everyone, topic, pattern, deny-wildcards and order",
         ],
     );
 }

@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import configurations
+import dynamic_security
 import probes
 import pytest
 from kit.lan import start_process
@@ -84,10 +85,21 @@ class Comparison:
         if found := self.both(case, probe, f"bridge-{seed}"):
             self.judge(case, *found)
 
+    def roles(self, seed):
+        folders = [Path(self.program).parents[1] / "lib", *Path("/usr/lib").glob("*-linux-*")]
+        plugin = next(path for folder in folders if (path := folder / "mosquitto_dynamic_security.so").exists())
+        case = dynamic_security.make_case(random.Random(seed), plugin)
+        if found := self.both(case, dynamic_security.allowed, f"roles-{seed}"):
+            theirs, ours, notes = found
+            # A denial also applies within a wider subscription, so the import may allow less without a note.
+            assert ours <= theirs, f"allows more: {ours - theirs}\n{case}\n{notes}"
+            assert {it for it in theirs - ours if it[0] == "connect"} == set(), f"{case}\n{notes}"
+            self.counts.update({"configurations": 1, "allowed": len(ours), "less": len(theirs - ours)})
+
 
 @pytest.mark.needs("root", "ip", "openssl", "mosquitto")
 @pytest.mark.usefixtures("namespace")
-@pytest.mark.parametrize("compare", [Comparison.listeners, Comparison.bridge])
+@pytest.mark.parametrize("compare", [Comparison.listeners, Comparison.bridge, Comparison.roles])
 def test_generated_configurations_allow_no_more_than_in_mosquitto(pytestconfig, binary, directory, compare):
     options = pytestconfig.option
     comparison, first = Comparison(binary, shutil.which(options.mosquitto), directory), 1 if options.seed is None else options.seed

@@ -26,7 +26,7 @@ pub struct AclError {
 pub enum AclLineError {
     /// The first word of the line is unknown.
     #[error(
-        "{0:?} is none of user, superuser, client, role, everyone, topic, pattern and order, which a line begins with"
+        "{0:?} is none of user, superuser, client, role, everyone, topic, pattern, deny-wildcards and order, which a line begins with"
     )]
     Word(String),
     /// The line has no name.
@@ -108,6 +108,8 @@ pub(super) struct AclRule<'a> {
     pub is_pattern: bool,
     /// Whether the rule is only about subscriptions with this very filter.
     pub is_exact: bool,
+    /// Whether the rule is only about subscriptions with a wildcard, whatever their filter is.
+    pub is_about_wildcards: bool,
 }
 
 /// The clients that a rule applies to.
@@ -236,6 +238,7 @@ pub(super) fn read<'a>(
                 continue;
             }
             "order" => return Err(fault(AclLineError::Order)),
+            "deny-wildcards" if rest.is_empty() => (about, AclTopicPermission::NO_READING),
             "topic" => (about, parse_permission("topic", rest).map_err(fault)?),
             "pattern" => (RuleClients::All, parse_permission("pattern", rest).map_err(fault)?),
             _ => return Err(fault(AclLineError::Word(word.to_owned()))),
@@ -249,7 +252,18 @@ pub(super) fn read<'a>(
             .map_err(|error| fault(AclLineError::Filter { filter: filter.to_owned(), error }))?;
         has_rules |= effect != AclRuleEffect::AllowAll;
         let is_pattern = matches!(about, RuleClients::All | RuleClients::Role(_));
-        let rule = AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact };
+        let is_about_wildcards = word.eq_ignore_ascii_case("deny-wildcards");
+        let rule = AclRule {
+            line,
+            about,
+            connections,
+            effect,
+            actions,
+            filter,
+            is_pattern,
+            is_exact,
+            is_about_wildcards,
+        };
         size += rule.size();
         if size > ACL_RULES_TOTAL_SIZE_MAX {
             return Err(fault(AclLineError::TooLarge));
@@ -278,6 +292,14 @@ impl AclTopicPermission<'_> {
         connections: ConnectionCondition::ALL,
         effect: AclRuleEffect::AllowAll,
         actions: TopicActionSet::ALL,
+        filter: "#",
+        is_exact: false,
+    };
+
+    const NO_READING: AclTopicPermission<'static> = AclTopicPermission {
+        connections: ConnectionCondition::ALL,
+        effect: AclRuleEffect::Deny,
+        actions: TopicActionSet::READ,
         filter: "#",
         is_exact: false,
     };

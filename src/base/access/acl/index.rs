@@ -18,6 +18,8 @@ pub(super) struct AclIndex {
     /// The rules with `eq`, by root and filter.
     exact_allows: HashMap<(NodeId, TopicFilter), AclLineNumber>,
     exact_denies: HashMap<(NodeId, TopicFilter), AclLineNumber>,
+    /// The lines `deny-wildcards`, by root.
+    wildcard_denies: HashMap<NodeId, AclLineNumber>,
     /// The denying patterns with names, by root. In `denies` a name is one level. For clients with other names, these
     /// patterns are compared one by one.
     named_denies: HashMap<NodeId, Vec<(TopicFilter, AclLineNumber)>>,
@@ -69,6 +71,9 @@ impl AclIndex {
             }
         } else {
             let root = *roots.denies.get_or_insert_with(|| self.denies.add_root());
+            if rule.is_about_wildcards {
+                return self.wildcard_denies.entry(root).or_default().keep_earlier(line);
+            }
             if rule.is_exact {
                 return self.exact_denies.entry((root, rule.filter.clone())).or_default().keep_earlier(line);
             }
@@ -79,9 +84,9 @@ impl AclIndex {
         }
     }
 
-    /// Returns whether there are rules with `eq`.
+    /// Returns whether there are rules about the filter of a subscription.
     pub fn has_exact_rules(&self) -> bool {
-        !self.exact_allows.is_empty() || !self.exact_denies.is_empty()
+        !self.exact_allows.is_empty() || !self.exact_denies.is_empty() || !self.wildcard_denies.is_empty()
     }
 
     /// Returns the first rule with `eq` that allows this filter.
@@ -89,9 +94,11 @@ impl AclIndex {
         first_exact(&self.exact_allows, roots, filter)
     }
 
-    /// Returns the first rule with `eq` that denies this filter.
+    /// Returns the first rule with `eq`, or line `deny-wildcards`, that denies this filter.
     pub fn exact_denial(&self, roots: &[NodeId], filter: &TopicFilter) -> AclLineNumber {
-        first_exact(&self.exact_denies, roots, filter)
+        let of_wildcards =
+            roots.iter().filter_map(|root| self.wildcard_denies.get(root)).filter(|_| filter.has_wildcards());
+        of_wildcards.fold(first_exact(&self.exact_denies, roots, filter), |first, line| first.min(*line))
     }
 
     /// Returns the first rule that allows the action for all of `wanted`, which is a topic or a filter.

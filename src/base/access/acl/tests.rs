@@ -335,7 +335,7 @@ fn faults_are_told_with_their_line() {
     for (content, expected) in [
         (
             "users bob",
-            "line 1: \"users\" is none of user, superuser, client, role, everyone, topic, pattern and order, which a line begins with",
+            "line 1: \"users\" is none of user, superuser, client, role, everyone, topic, pattern, deny-wildcards and order, which a line begins with",
         ),
         ("\nuser", "line 2: user wants a name behind it"),
         ("client  ", "line 1: client wants a name behind it"),
@@ -560,7 +560,7 @@ proptest! {
         for (line, ModelRule { about, connections, effect, actions, filter: text }) in (1..).zip(&model.0) {
             let (connections, filter) = (connections.clone(), filter(text));
             let (about, effect, actions, is_pattern) = (*about, *effect, *actions, *about == RuleClients::All);
-            acl.add(&AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact: false });
+            acl.add(&AclRule { line, about, connections, effect, actions, filter, is_pattern, is_exact: false, is_about_wildcards: false });
         }
         let subject = AclSubject { username, client_id, conditional: &[] };
         let conditional = acl.conditional(subject, &[], origin.as_ref());

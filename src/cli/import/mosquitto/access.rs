@@ -87,7 +87,8 @@ impl AuthPluginsAndFiles {
                     "its users or rules cannot be combined with those of a plug-in: remove one of the two",
                 ));
             }
-            has_roles |= users.is_some() && acl.is_some();
+            // The files for all listeners come before a plug-in that one listener uses, and may deny what that allows.
+            has_roles |= users.is_some() && acl.is_some() && line.key != "plugin_use";
             all = ListenerAuthConfig {
                 users: all.users.or(users),
                 acl: all.acl.or(acl),

@@ -27,11 +27,7 @@ pub(super) fn rewrite_password_file(text: &str) -> RewrittenFile {
             ));
             continue;
         };
-        let checked = match ["$6$", "$7$", "$argon2id$"].iter().any(|it| hash.starts_with(it)) {
-            true => UserVerifiers::parse(name, &[hash.to_owned()]).map_err(|error| error.to_string()),
-            false => Err("Mosquitto cannot read its hash either; `mosquitto_passwd -U` hashes a file with plain passwords".to_owned()),
-        };
-        if let Err(reason) = checked {
+        if let Err(reason) = check_password_hash(name, hash) {
             file.notes.push((number, format!("user {name:?} is left out: {reason}")));
             continue;
         }
@@ -46,6 +42,17 @@ pub(super) fn rewrite_password_file(text: &str) -> RewrittenFile {
     }
     file.text = entries.concat();
     file
+}
+
+/// Checks that both Mosquitto and a node can read a hash.
+pub(super) fn check_password_hash(name: &str, hash: &str) -> Result<(), String> {
+    if !["$6$", "$7$", "$argon2id$"].iter().any(|it| hash.starts_with(it)) {
+        return Err(
+            "Mosquitto cannot read its hash either; `mosquitto_passwd -U` hashes a file with plain passwords"
+                .to_owned(),
+        );
+    }
+    UserVerifiers::parse(name, &[hash.to_owned()]).map(drop).map_err(|error| error.to_string())
 }
 
 /// A rule of an ACL file.
