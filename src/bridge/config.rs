@@ -154,7 +154,7 @@ struct RawBridgeConfig {
 struct RawBridgeTopicConfig {
     filter: Option<String>,
     direction: Direction,
-    #[serde(default)]
+    #[serde(default = "default_qos")]
     qos: u8,
     #[serde(default)]
     local_prefix: String,
@@ -174,6 +174,10 @@ enum Direction {
 
 fn default_mqtt_version() -> u8 {
     5
+}
+
+fn default_qos() -> u8 {
+    1
 }
 
 fn default_keep_alive_secs() -> u16 {
@@ -442,6 +446,9 @@ mod tests {
         let topic = &bridge.topics[0];
         assert!(topic.out && topic.into);
         assert_eq!((topic.local(), topic.remote()), ("a/#".to_owned(), "r/a/#".to_owned()));
+        let plain =
+            read("name = 'b'\naddress = 'h:1'\ntopics = [{filter = 'a', direction = 'out'}]").unwrap();
+        assert_eq!(plain.topics[0].qos, QoS::AtLeastOnce);
     }
 
     #[test]
