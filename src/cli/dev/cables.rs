@@ -23,6 +23,7 @@ use super::network::{CableDatagram, EmulatedNetwork, StreamDirection};
 use super::owner;
 use super::shape::CableLayout;
 use crate::emulation::NetworkProfile;
+use crate::machine::socket::OpenTcpSocket;
 use crate::machine::{spawn_blocking, spawn_in};
 
 /// How often to look for a port that is free for both TCP and UDP.
@@ -232,7 +233,7 @@ async fn proxy_tcp_connections(
 /// Returns the node that has opened a connection to a plug.
 async fn find_connecting_node(plugs: Arc<[NodeProxyEndpoint]>, source: SocketAddr, to: u16) -> Option<u16> {
     let look = move || {
-        let socket = owner::socket_of(source, plugs[usize::from(to)].address)?;
+        let socket = OpenTcpSocket::find(source, plugs[usize::from(to)].address)?;
         let mut nodes = (0..).zip(plugs.iter());
         nodes
             .find(|(_, plug)| {

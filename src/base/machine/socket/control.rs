@@ -1,14 +1,15 @@
 //! Options and counters of a TCP connection that belongs to other code by now.
 
 use std::fmt;
-use std::io::{self, Read};
-use std::net::{IpAddr, SocketAddr};
+use std::io;
+use std::net::SocketAddr;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Once, Weak};
 
-use socket2::{Domain, Protocol, SockRef, Socket, Type};
+use socket2::{SockRef, Socket};
 
+use super::diagnostics::{INET_DIAG_MESSAGE_BYTES, describe_tcp_socket};
 use super::{SimulatedStream, SocketStream, SocketWriter};
 
 /// The most bytes that wait in the system before they are sent. Later ones can still be overtaken.
@@ -165,14 +166,9 @@ fn counts_packets(socket: &Socket, (local, remote): (SocketAddr, SocketAddr)) ->
 
 /// Returns the packets that a TCP connection has sent. It asks Linux's `sock_diag`, because `TCP_INFO` has no safe interface.
 fn tcp_sent_packets(local: SocketAddr, remote: SocketAddr) -> Option<SentPackets> {
-    const NETLINK: (i32, i32) = (16, 4);
     const TCP_INFO: u16 = 2;
-    let diag = Socket::new(Domain::from(NETLINK.0), Type::DGRAM, Some(Protocol::from(NETLINK.1))).ok()?;
-    diag.set_nonblocking(true).and_then(|()| diag.send(&sock_diag_tcp_info_request(local, remote))).ok()?;
-    let mut answer = [0; 2048];
-    let length = (&diag).read(&mut answer).ok()?;
-    // The attributes follow `nlmsghdr` and `inet_diag_msg`.
-    let mut rest = answer.get(16 + 72..length)?;
+    let message = describe_tcp_socket(local, remote)?;
+    let mut rest = message.get(INET_DIAG_MESSAGE_BYTES..)?;
     loop {
         let [length, kind] = [0, 2].map(|at| rest.get(at..)?.first_chunk().copied().map(u16::from_ne_bytes));
         if kind? == TCP_INFO {
@@ -189,18 +185,6 @@ fn tcp_sent_packets(local: SocketAddr, remote: SocketAddr) -> Option<SentPackets
         }
         rest = rest.get(usize::from(length?).max(4).next_multiple_of(4)..)?;
     }
-}
-
-/// Returns a `nlmsghdr` and an `inet_diag_req_v2` that ask for the `tcp_info` of one connection.
-fn sock_diag_tcp_info_request(local: SocketAddr, remote: SocketAddr) -> Vec<u8> {
-    let address = |address: SocketAddr| match address.ip() {
-        IpAddr::V4(ip) => [&ip.octets()[..], &[0; 12]].concat(),
-        IpAddr::V6(ip) => ip.octets().to_vec(),
-    };
-    let head = [&72u32.to_ne_bytes()[..], &20u16.to_ne_bytes(), &1u16.to_ne_bytes(), &[0; 8]].concat();
-    let what = [if local.is_ipv4() { 2 } else { 10 }, 6, 2, 0, 0xff, 0xff, 0xff, 0xff];
-    let ports = [local.port().to_be_bytes(), remote.port().to_be_bytes()].concat();
-    [&head[..], &what, &ports, &address(local), &address(remote), &[0; 4], &[0xff; 8]].concat()
 }
 
 #[cfg(all(test, target_os = "linux"))]

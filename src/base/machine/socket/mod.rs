@@ -2,8 +2,10 @@
 
 mod control;
 mod datagrams;
+mod diagnostics;
 mod dialing;
 mod interfaces;
+mod owner;
 mod stream;
 
 use std::fmt::Debug;
@@ -22,6 +24,7 @@ pub use control::{PacketCount, SentPackets, SocketControl, frame_header_bytes};
 pub use datagrams::{DatagramSocket, SimulatedDatagrams};
 pub use dialing::{connect_by_name, connect_rotating_addresses, connect_to_any, interleave_families};
 pub use interfaces::InterfaceWatch;
+pub use owner::OpenTcpSocket;
 pub use stream::{SimulatedStream, SocketReader, SocketStream, SocketWriter};
 
 /// Most connections that the kernel queues before they are accepted.
