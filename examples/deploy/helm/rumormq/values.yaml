@@ -36,6 +36,10 @@ volume:
 resources:
   requests: { cpu: 500m, memory: 512Mi }
   limits: { memory: 4Gi }
+# Those of the Job that forgets a node after `replicas` is lowered.
+forgetResources:
+  requests: { cpu: 50m, memory: 64Mi }
+  limits: { cpu: 200m, memory: 128Mi }
 nodeSelector: {}
 tolerations: []
 # Never put two pods on one machine. Otherwise the scheduler only avoids it.

@@ -41,6 +41,11 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end -}}
 
+{{/* Is empty if the chart is rendered without a look at the cluster, as by a plain `helm template`. */}}
+{{- define "rumormq.seesCluster" -}}
+{{- if lookup "v1" "ConfigMap" .Release.Namespace "" }}true{{ end -}}
+{{- end -}}
+
 {{/* Sets `.secrets` and `.tls` to the data of the two Secrets. What is missing is made once, so that all templates see the same. */}}
 {{- define "rumormq.secrets" -}}
 {{- if not .secrets -}}
@@ -75,7 +80,9 @@ securityContext:
 {{/* The number of members before this release. It outlasts `replicas: 0` and `helm uninstall`, as their volumes do. */}}
 {{- define "rumormq.members" -}}
 {{- $name := include "rumormq.name" . -}}
+{{- /* The chart of 0.1.4 has noted it in the Secret. */ -}}
 {{- $noted := dig "metadata" "annotations" "rumormq/members" 0 (lookup "v1" "Secret" .Release.Namespace $name) -}}
+{{- $noted = dig "metadata" "annotations" "rumormq/members" $noted (lookup "v1" "ConfigMap" .Release.Namespace $name) -}}
 {{- max $noted (dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name)) -}}
 {{- end -}}
 

@@ -24,14 +24,15 @@ spec:
           replacement: ${1}@${1}.{{ include "rumormq.nodes" . }}
 {{- end }}
 {{- if .Values.dashboards.enabled }}
+{{- /* `kubectl apply` copies an object into an annotation, which has no room for all dashboards. */}}
+{{- range $path, $_ := .Files.Glob "dashboards/*.json" }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}-dashboards
-  labels: {{ include "rumormq.labels" . | fromYaml | merge (deepCopy .Values.dashboards.labels) | toJson }}
+  name: {{ $name }}-dashboard-{{ base $path | trimSuffix ".json" }}
+  labels: {{ include "rumormq.labels" $ | fromYaml | merge (deepCopy $.Values.dashboards.labels) | toJson }}
 data:
-  {{- range $path, $_ := .Files.Glob "dashboards/*.json" }}
   rumormq-{{ base $path }}: {{ $.Files.Get $path | fromJson | toJson | quote }}
-  {{- end }}
+{{- end }}
 {{- end }}

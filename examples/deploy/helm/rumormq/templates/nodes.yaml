@@ -11,6 +11,9 @@ kind: ConfigMap
 metadata:
   name: {{ $name }}
   labels: {{- include "rumormq.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/resource-policy: keep
+    rumormq/members: {{ int .Values.replicas | default (include "rumormq.members" .) | quote }}
 data:
   rumormq.toml: {{ toJson .Values.config }}
   acl: {{ toJson .Values.acl }}
@@ -41,7 +44,8 @@ spec:
     metadata:
       labels: {{- include "rumormq.labels" . | nindent 8 }}
       # A change of these restarts the pods, one after the other.
-      annotations: { checksum/files: {{ list .secrets .Values.acl .Values.config | toJson | sha256sum | quote }} }
+      {{- $inUse := ternary .secrets dict (eq (include "rumormq.seesCluster" .) "true") }}
+      annotations: { checksum/files: {{ list $inUse .Values.acl .Values.config | toJson | sha256sum | quote }} }
     spec:
       {{- include "rumormq.pod" . | nindent 6 }}
       # A node that stops first waits until all that it has is in two other places, or in its volume and one other.
