@@ -85,8 +85,8 @@ spec:
             - --advertise-http=[$(POD_IP)]:18083
             - --data-dir=/var/lib/rumormq/data
             - --cookie-file=/run/secrets/rumormq/cookie
-            # For users, use --password-file instead, with a Secret like the cookie's.
-            - --allow-anonymous=true
+            # With this empty file, only the users of `rumormq users add` may connect.
+            - --password-file=/dev/null
             - --log-format=json
           env:
             - name: POD_NAME
