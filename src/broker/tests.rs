@@ -90,7 +90,8 @@ fn request_connect(broker: &Broker, connect: &Connect<'_>, frame: &[u8]) -> Conn
         certificate: None,
         waits_since: None,
     };
-    let request = ConnectRequest { connect, frame, attachment, certificate: None, internal: false };
+    let request =
+        ConnectRequest { connect, frame, attachment, certificate: None, internal: false, is_local: true };
     broker.connector.connect(request, &mut batch()).expect("accepted")
 }
 

@@ -62,6 +62,8 @@ pub struct ConnectionPermit {
     pub(super) is_open: bool,
     /// Whether a client with a backlog is let in nevertheless, for it frees the memory that the node lacks.
     pub(super) admits_consumer: bool,
+    /// Whether the handshakes have shown a program on this machine, and no proxy or foreign web page.
+    pub(super) is_local: bool,
     /// The name of its listener; `None` for a part of this node.
     pub(super) listener: Option<Arc<str>>,
     /// The port of the listener.
@@ -82,6 +84,7 @@ impl ConnectionPermit {
     pub(super) const INTERNAL: ConnectionPermit = ConnectionPermit {
         is_open: true,
         admits_consumer: false,
+        is_local: true,
         listener: None,
         port: None,
         _used: None,
@@ -139,6 +142,7 @@ impl ConnectionAdmission {
         let permit = ConnectionPermit {
             is_open,
             admits_consumer,
+            is_local: false,
             listener: Some(port.listener.clone()),
             port: Some(port.number),
             _used: (is_open || admits_consumer).then_some(used),

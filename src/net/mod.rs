@@ -10,6 +10,7 @@ mod admission;
 pub mod compression;
 mod connection;
 mod listener;
+pub(crate) mod loopback;
 mod opening;
 mod opening_error;
 mod origins;

@@ -20,6 +20,32 @@ pub(super) fn serve(
     protocol: &ListenerTransportProtocol,
     stream: SocketStream,
     peer: SocketAddr,
+    mut permit: ConnectionPermit,
+) {
+    permit.is_local = peer.ip().is_loopback() && !admission.proxies.trusts(peer.ip());
+    let is_http = matches!(protocol, ListenerTransportProtocol::Ws(_) | ListenerTransportProtocol::Wss(..));
+    // A reverse proxy for HTTP need not name itself, but it has an account of its own.
+    if is_http
+        && permit.is_local
+        && admission.broker().permissions.relies_on_loopback(permit.listener.as_deref())
+    {
+        let protocol = protocol.clone();
+        let lookup = async move { Ok((stream.peer_is_own_account_or_root().await, stream)) };
+        return open(admission, permit, lookup, move |admission, (is_own_account, stream), mut permit| {
+            permit.is_local = is_own_account;
+            introduce(admission, &protocol, stream, peer, permit);
+        });
+    }
+    permit.is_local &= !is_http;
+    introduce(admission, protocol, stream, peer, permit);
+}
+
+/// Lets a proxy name its client, if the node has proxies.
+fn introduce(
+    admission: &Arc<ConnectionAdmission>,
+    protocol: &ListenerTransportProtocol,
+    stream: SocketStream,
+    peer: SocketAddr,
     permit: ConnectionPermit,
 ) {
     if admission.proxies.is_empty() {
@@ -49,12 +75,12 @@ fn begin_protocol(
             open(admission, permit, async move { tls.accept(tcp).await }, connect);
         }
         ListenerTransportProtocol::Ws(origins) => {
-            open(admission, permit, WebSocket::accept(tcp, origins.clone()), connect);
+            open(admission, permit, WebSocket::accept(tcp, origins.clone()), connect_web_socket);
         }
         ListenerTransportProtocol::Wss(tls, origins) => {
             let (tls, origins) = (tls.clone(), origins.clone());
             let handshake = async move { WebSocket::accept(tls.accept(tcp).await?, origins).await };
-            open(admission, permit, handshake, connect);
+            open(admission, permit, handshake, connect_web_socket);
         }
     }
 }
@@ -83,6 +109,15 @@ fn open<T: Send + 'static>(
             }
         }
     });
+}
+
+fn connect_web_socket<S: ClientTransport>(
+    admission: &Arc<ConnectionAdmission>,
+    (socket, is_local_request): (WebSocket<S>, bool),
+    mut permit: ConnectionPermit,
+) {
+    permit.is_local &= is_local_request;
+    connect(admission, socket, permit);
 }
 
 fn connect<T: ClientTransport>(admission: &Arc<ConnectionAdmission>, transport: T, permit: ConnectionPermit) {

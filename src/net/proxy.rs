@@ -40,7 +40,8 @@ impl TrustedProxies {
         self.0.is_empty()
     }
 
-    fn trusts(&self, address: IpAddr) -> bool {
+    /// Returns whether an address is that of a trusted proxy.
+    pub(super) fn trusts(&self, address: IpAddr) -> bool {
         // An IPv6 listener sees IPv4 clients with mapped addresses.
         let address = address.to_canonical();
         self.0.iter().any(|network| network.contains(&address))

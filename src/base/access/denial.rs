@@ -39,11 +39,13 @@ pub enum ConnectDenial {
     Disabled,
     /// The client's user has all the connections that it may have.
     Connections,
+    /// The listener has no users, and the client comes through a proxy or from a foreign web page.
+    NotLocal,
 }
 
 impl ConnectDenial {
     /// All reasons, with one example of those that concern tokens.
-    pub const ALL: [ConnectDenial; 14] = [
+    pub const ALL: [ConnectDenial; 15] = [
         ConnectDenial::WrongPassword,
         ConnectDenial::Anonymous,
         ConnectDenial::Method,
@@ -58,6 +60,7 @@ impl ConnectDenial {
         ConnectDenial::Edge,
         ConnectDenial::Disabled,
         ConnectDenial::Connections,
+        ConnectDenial::NotLocal,
     ];
 
     /// Returns the value of the metrics' `result` label.
@@ -72,6 +75,7 @@ impl ConnectDenial {
             ConnectDenial::Service => "refused_by_service",
             ConnectDenial::NoService => "no_service",
             ConnectDenial::NoKeys => "no_keys",
+            ConnectDenial::NotLocal => "not_local",
             ConnectDenial::Banned => "banned",
             ConnectDenial::Mountpoint => "no_mountpoint",
             ConnectDenial::Edge => "no_edge",
@@ -108,6 +112,7 @@ impl ConnectDenial {
             ConnectDenial::Edge => 11,
             ConnectDenial::Disabled => 12,
             ConnectDenial::Connections => 13,
+            ConnectDenial::NotLocal => 14,
         }
     }
 
@@ -128,6 +133,9 @@ impl ConnectDenial {
             ConnectDenial::Token(fault) => fault.advice(),
             ConnectDenial::Service => "ask whoever runs the service at auth_url",
             ConnectDenial::NoService => "check the service at auth_url",
+            ConnectDenial::NotLocal => {
+                "give the node users with password_file, list the page in ws_origins, or set allow_anonymous"
+            }
             ConnectDenial::NoKeys => "have it try again, and check the service at jwt_key_url",
             ConnectDenial::Banned => "`rumormq bans` says why, and `rumormq unban` lets it in",
             ConnectDenial::Disabled => "`rumormq users enable` lets it in",
@@ -154,6 +162,7 @@ impl fmt::Display for ConnectDenial {
             ConnectDenial::Service => "the authentication service refuses it",
             ConnectDenial::NoService => "the authentication service does not answer",
             ConnectDenial::NoKeys => "the keys for its JWT have not been fetched",
+            ConnectDenial::NotLocal => "the node has no users, and the client comes through a proxy, from a foreign web page, or by WebSocket from another account",
             ConnectDenial::Banned => "it is banned",
             ConnectDenial::Disabled => "its user is disabled",
             ConnectDenial::Connections => "its user has all the connections that it may have",

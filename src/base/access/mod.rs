@@ -364,6 +364,11 @@ impl AccessControl {
         has_own || self.callout.is_some()
     }
 
+    /// Returns whether anonymous clients are accepted only because they are programs on this machine.
+    pub fn relies_on_loopback(&self) -> bool {
+        !self.allow_anonymous && !self.is_configured()
+    }
+
     /// Returns the identity that the credentials prove. The authenticators are asked in their order, and the first one
     /// that says yes or no decides. If all leave the client to the next one, a client without a user name and password
     /// may be accepted as anonymous, and every other one is refused.

@@ -43,12 +43,18 @@ pub(crate) enum AuthMethodAnswer {
 }
 
 impl ClientAccessControl {
+    /// Returns whether a listener accepts anonymous clients only if they are local.
+    pub(crate) fn relies_on_loopback(&self, listener: Option<&str>) -> bool {
+        self.access().on(listener).relies_on_loopback()
+    }
+
     /// Begins to authenticate a client.
     pub(crate) fn authenticate(
         &self,
         connect: &Connect<'_>,
         certificate: Option<&str>,
         attachment: &AttachedConnection,
+        is_local: bool,
     ) -> Result<InitialAuthResult, ConnectRefused> {
         let peer = attachment.peer;
         if edge_name(connect.client_id).is_some() {
@@ -60,6 +66,9 @@ impl ClientAccessControl {
             return Ok(InitialAuthResult::Proved(ProvedIdentity { identity, said: None }));
         }
         let access = self.access().on(attachment.listener.as_deref());
+        if access.relies_on_loopback() && !is_local && attachment.certificate.is_none() {
+            return Err(self.deny(ConnectDenial::NotLocal, connect, peer));
+        }
         if let Some(name) = connect.properties.authentication_method {
             let Some(method) = access.method(name) else {
                 return Err(self.deny(ConnectDenial::Method, connect, peer)); // [MQTT-4.12.0-1]
@@ -188,6 +197,7 @@ pub(super) fn reason_code(denial: ConnectDenial) -> ReasonCode {
     match denial {
         ConnectDenial::WrongPassword => ReasonCode::BadUserNameOrPassword,
         ConnectDenial::Anonymous
+        | ConnectDenial::NotLocal
         | ConnectDenial::Proof
         | ConnectDenial::Mountpoint
         | ConnectDenial::Edge

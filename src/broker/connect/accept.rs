@@ -23,6 +23,8 @@ pub struct ConnectRequest<'a> {
     pub certificate: Option<&'a str>,
     /// Whether the client is a part of this node, which need not authenticate.
     pub internal: bool,
+    /// Whether the client is a program on this machine, and no proxy or foreign web page.
+    pub is_local: bool,
 }
 
 /// The state of a CONNECT.
@@ -54,7 +56,12 @@ impl ClientConnector {
             false if is_reserved_client_id(connect.client_id) => {
                 return Err(ConnectRefused(ReasonCode::ClientIdentifierNotValid));
             }
-            false => self.permissions.authenticate(connect, request.certificate, &request.attachment)?,
+            false => self.permissions.authenticate(
+                connect,
+                request.certificate,
+                &request.attachment,
+                request.is_local,
+            )?,
         };
         let (stage, question) = match authentication {
             InitialAuthResult::Proved(proof) => {

@@ -81,7 +81,14 @@ impl<T: ClientTransport> ConnectionTask<T> {
         };
         let certificate = certificate.as_ref().and_then(|certificate| certificate.name.as_deref());
         let internal = self.transport.is_internal();
-        let request = ConnectRequest { connect, frame, attachment, certificate, internal };
+        let request = ConnectRequest {
+            connect,
+            frame,
+            attachment,
+            certificate,
+            internal,
+            is_local: self.permit.is_local,
+        };
         match self.broker.connector.connect(request, batch) {
             Ok(ConnectProgress::Open(connected)) => self.open(version, connected, batch),
             Ok(ConnectProgress::Pending(pending)) => {

@@ -49,15 +49,15 @@ pub struct WebSocket<S> {
 }
 
 impl<S: ClientTransport> WebSocket<S> {
-    /// Accepts the client's request for a WebSocket.
+    /// Accepts the client's request for a WebSocket. Also returns whether the request is [local](AllowedWebOrigins::is_local).
     pub(super) async fn accept(
         stream: S,
         origins: AllowedWebOrigins,
-    ) -> Result<WebSocket<S>, TransportHandshakeError> {
-        let stream = opening::accept(stream, &origins)
+    ) -> Result<(WebSocket<S>, bool), TransportHandshakeError> {
+        let (stream, is_local) = opening::accept(stream, &origins)
             .await
             .map_err(|error| TransportHandshakeError::WebSocket(Box::new(error)))?;
-        Ok(WebSocket {
+        let socket = WebSocket {
             stream,
             deframer: WebSocketDeframer::default(),
             own: SmallVec::new(),
@@ -65,7 +65,8 @@ impl<S: ClientTransport> WebSocket<S> {
             frame_left: 0,
             close_queued: false,
             end_told: false,
-        })
+        };
+        Ok((socket, is_local))
     }
 
     fn queue(&mut self, opcode: OpCode, payload: &[u8]) {

@@ -10,14 +10,21 @@ use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use crate::net::origins::AllowedWebOrigins;
 use crate::net::transport::ClientTransport;
 
-/// Reads and answers the request, and returns the stream. The path does not matter. The library limits the request to
-/// 64 KiB and 124 headers.
-pub(super) async fn accept<S: ClientTransport>(stream: S, origins: &AllowedWebOrigins) -> Result<S, Error> {
+/// Reads and answers the request, and returns the stream and whether the request is local. The path does not matter. The
+/// library limits the request to 64 KiB and 124 headers.
+pub(super) async fn accept<S: ClientTransport>(
+    stream: S,
+    origins: &AllowedWebOrigins,
+) -> Result<(S, bool), Error> {
     // The library's reader and writer are not used, so they need no buffers.
     let config = WebSocketConfig::default().read_buffer_size(0).write_buffer_size(0);
-    let answer = |request: &Request, response| answer(request, response, origins);
+    let mut is_local = false;
+    let answer = |request: &Request, response| {
+        is_local = origins.is_local(request.headers());
+        answer(request, response, origins)
+    };
     let socket = accept_hdr_async_with_config(stream, answer, Some(config)).await?;
-    Ok(socket.into_inner())
+    Ok((socket.into_inner(), is_local))
 }
 
 fn answer(

@@ -178,7 +178,10 @@ fn rules_for_addresses_count_after_a_session_has_moved_without_its_client() {
     let files =
         Files::new("addresses", "pattern readwrite open/#\npattern from 10.0.0.0/8 readwrite plant/#\n");
     let nodes = start_cluster_with(2, |launch| {
-        launch.flag("--trusted-proxies", "127.0.0.0/8").flag("--acl-file", &files.path("rules"))
+        launch
+            .flag("--trusted-proxies", "127.0.0.0/8")
+            .flag("--allow-anonymous", "true")
+            .flag("--acl-file", &files.path("rules"))
     });
     let mut client = connect_from(&nodes[0], INSIDE, lasting("c", 1000), false);
     client.subscribes(&[("plant/#", options(Q1)), ("open/#", options(Q1))], "0x01 0x01");

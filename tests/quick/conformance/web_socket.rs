@@ -17,7 +17,7 @@ fn open(node: &Node, offers: &str) -> (TcpStream, String) {
             .expect("the broker listens");
     stream.set_read_timeout(Some(PATIENCE)).expect("above zero");
     let request = format!(
-        "GET /mqtt HTTP/1.1\r\nHost: broker\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\
+        "GET /mqtt HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\
          Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\
          Sec-WebSocket-Protocol: {offers}\r\n\r\n"
     );

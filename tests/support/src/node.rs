@@ -83,10 +83,14 @@ impl Node {
         )
     }
 
-    /// Starts a node that trusts clients in these networks as proxies.
+    /// Starts a node that trusts clients in these networks as proxies, and accepts anonymous clients from them.
     pub fn behind(proxies: &[&str], limits: Limits) -> Node {
         let networks = proxies.iter().map(|network| network.parse().expect("a network")).collect();
-        Node::with_broker(Broker::new(limits), TrustedProxies::new(networks))
+        let access = AccessControl::new(AccessConfig { allow_anonymous: true, ..AccessConfig::default() });
+        Node::with_broker(
+            Broker::with_access(limits, Extras::default(), access),
+            TrustedProxies::new(networks),
+        )
     }
 
     fn with_broker(broker: Broker, proxies: TrustedProxies) -> Node {

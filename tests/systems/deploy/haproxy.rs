@@ -88,7 +88,9 @@ fn a_node_is_drained_behind_haproxy() {
     if !has_program("haproxy") {
         return;
     }
-    let mut nodes = start_cluster_with(2, |launch| launch.flag("--trusted-proxies", "127.0.0.1"));
+    let mut nodes = start_cluster_with(2, |launch| {
+        launch.flag("--trusted-proxies", "127.0.0.1").flag("--allow-anonymous", "true")
+    });
     let proxy = HaProxy::start(&nodes);
     let names: Vec<String> = (0..6).map(|number| format!("c{number}")).collect();
     let mut observer = None;
