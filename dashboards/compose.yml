@@ -1,6 +1,8 @@
 # Three nodes, Prometheus and Grafana. From the top of the repository:
 #   RUMORMQ_COOKIE=$(head -c 32 /dev/urandom | base64) docker compose -f dashboards/compose.yml up --build
 # MQTT on 127.0.0.1:1883, 1884 and 1885, Grafana on http://127.0.0.1:3000, Prometheus on http://127.0.0.1:9090.
+# The console is on http://127.0.0.1:18083. This makes a login:
+#   docker exec -it rumormq-node1-1 rumormq operators add NAME --role admin --password
 name: rumormq
 
 x-node: &node

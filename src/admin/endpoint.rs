@@ -193,8 +193,7 @@ impl ApiEndpoint {
             operation["requestBody"] =
                 json!({"required": true, "content": {"application/json": {"schema": schema}}});
         }
-        // Without a configured token, requests from loopback are allowed. Reading needs a token only if one for reading
-        // is configured.
+        // Guests, and callers with local rights, need no token.
         operation["security"] = json!([{}, {"token": []}]);
         operation
     }

@@ -1,15 +1,7 @@
-//! The effects of a reverse proxy on requests: the signs that it leaves, and the paths that it decodes.
+//! Repairs the paths that a reverse proxy has decoded.
 
 use axum::extract::Request;
-use axum::http::{HeaderMap, Method, Uri, Version};
-
-/// The headers in which proxies name themselves or their clients.
-const PROXY_HEADER_NAMES: [&str; 4] = ["forwarded", "via", "cdn-loop", "x-remote-addr"];
-/// The beginnings of more such headers.
-const PROXY_HEADER_PREFIXES: [&str; 5] =
-    ["x-forwarded", "forwarded-", "x-original-", "x-envoy-", "tailscale-"];
-/// The ends of more such headers, as in `X-Real-IP` and `CF-Connecting-IP`.
-const PROXY_HEADER_SUFFIXES: [&str; 4] = ["-real-ip", "-client-ip", "-clientip", "-connecting-ip"];
+use axum::http::{Method, Uri};
 
 /// The paths that have an identifier, each with the words that may follow that in a GET.
 const API_PATHS_WITH_IDENTIFIER: [(&str, &[&str]); 3] = [
@@ -17,17 +9,6 @@ const API_PATHS_WITH_IDENTIFIER: [(&str, &[&str]); 3] = [
     ("/api/v1/users/", &[]),
     ("/api/v1/operators/", &[]),
 ];
-
-/// Returns whether a request shows that a proxy has passed it on. A client can add such signs, and cannot remove them.
-pub(super) fn is_forwarded(version: Version, headers: &HeaderMap) -> bool {
-    let is_of_proxy = |name: &str| {
-        PROXY_HEADER_NAMES.contains(&name)
-            || PROXY_HEADER_PREFIXES.iter().any(|beginning| name.starts_with(beginning))
-            || PROXY_HEADER_SUFFIXES.iter().any(|end| name.ends_with(end))
-    };
-    // A bare `proxy_pass` of nginx adds no such header, but speaks HTTP/1.0.
-    version == Version::HTTP_10 || headers.keys().any(|name| is_of_proxy(name.as_str()))
-}
 
 /// Encodes the slashes in the identifier of a path again, which nginx decodes when it removes a prefix.
 pub(super) async fn reencode_slashes_in_path_id(mut request: Request) -> Request {
@@ -50,20 +31,6 @@ fn with_encoded_identifier(method: &Method, uri: &Uri) -> Option<Uri> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_proxy_is_known_by_its_headers_or_its_version() {
-        let with =
-            |name: &str, value: &str| HeaderMap::from_iter([(name.parse().unwrap(), value.parse().unwrap())]);
-        for name in
-            ["Forwarded", "X-Forwarded-For", "X-Forwarded-Proto", "X-Real-IP", "Via", "CF-Connecting-IP"]
-        {
-            assert!(is_forwarded(Version::HTTP_11, &with(name, "")), "{name}");
-        }
-        assert!(is_forwarded(Version::HTTP_10, &with("connection", "upgrade")));
-        assert!(is_forwarded(Version::HTTP_10, &HeaderMap::new()));
-        assert!(!is_forwarded(Version::HTTP_11, &with("connection", "close")));
-    }
 
     #[test]
     fn slashes_belong_to_the_identifier() {

@@ -125,14 +125,16 @@ async fn accept(
         match listener.accept().await {
             Ok((stream, address)) => {
                 let Ok(reached) = stream.local_address() else { continue };
-                let router = router.clone().layer(Extension(ApiCallerConnection {
-                    address,
-                    reached,
-                    is_encrypted: tls.is_some(),
-                }));
-                let (stopping, acceptor) = (stopping.clone(), tls.map(|tls| tls.acceptor()));
+                let (router, stopping, acceptor) =
+                    (router.clone(), stopping.clone(), tls.map(|tls| tls.acceptor()));
                 spawn_in(connections, async move {
                     let _permit = permit;
+                    let router = router.layer(Extension(ApiCallerConnection {
+                        address,
+                        reached,
+                        is_encrypted: acceptor.is_some(),
+                        is_own_account: stream.peer_is_own_account_or_root().await,
+                    }));
                     let Some(acceptor) = acceptor else { return serve(stream, router, stopping).await };
                     match timeout(ADMIN_TLS_HANDSHAKE_TIMEOUT, acceptor.accept(stream))
                         .await

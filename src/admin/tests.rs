@@ -728,8 +728,9 @@ async fn pages_with_other_host_names_cannot_read() {
     let server = Server::start().await;
     for path in ["/metrics", "/api/v1/cluster", "/api/v1/clients", "/api/v1/openapi.json", "/nothing"] {
         let request = |host: &str| format!("GET {path} HTTP/1.1\r\n{host}connection: close\r\n\r\n");
-        assert_eq!(server.send(&request("host: rebound.example:18083\r\n")).await.status, 403, "{path}");
-        assert_ne!(server.send(&request("host: [::1]:18083\r\n")).await.status, 403, "{path}");
+        let refusal = if path == "/metrics" { 403 } else { 401 };
+        assert_eq!(server.send(&request("host: rebound.example:18083\r\n")).await.status, refusal, "{path}");
+        assert_ne!(server.send(&request("host: [::1]:18083\r\n")).await.status, refusal, "{path}");
     }
     let probe = "GET /readyz HTTP/1.1\r\nhost: balancer.example\r\nconnection: close\r\n\r\n";
     assert_eq!(server.send(probe).await.status, 200);

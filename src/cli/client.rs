@@ -199,7 +199,7 @@ impl NodeApiEndpoint {
         let body = self.read_body_text(body).await?;
         let reason = match serde_json::from_str::<ErrorView>(&body) {
             Ok(_) if head.status == StatusCode::UNAUTHORIZED && !has_token => {
-                "this needs an API token: set RUMORMQ_CONFIG to the node's configuration file, or give --http-token-file".to_owned()
+                "this needs an API token: set RUMORMQ_CONFIG to the node's configuration file, or give --http-token-file. If the node has no admin token, ask on its loopback address, as root or as its account".to_owned()
             }
             Ok(view) => view.error,
             Err(_) => body,

@@ -162,29 +162,29 @@ pub struct Config {
     pub listener: Vec<ListenerConfig>,
     /// The origins of web pages that may connect by WebSocket, such as `https://app.example.org`. A browser connects
     /// for any page that it shows, and reaches whatever its network reaches. Clients other than browsers send no origin
-    /// and are always accepted. Empty: all pages may connect.
+    /// and are always accepted. Empty: all pages may connect, but without users or `allow_anonymous` only those on loopback.
     pub ws_origins: Vec<PageOrigin>,
-    /// The address of the HTTP API and the metrics. Anyone who reaches it may read, unless `http_guests` or
-    /// `http_read_token` says otherwise. Port 0 is any free one.
+    /// The address of the HTTP API and the metrics. Root and the node's own account need no credential on loopback, and
+    /// `http_guests` says what other callers see. Port 0 is any free one.
     pub http: SocketAddr,
     /// An additional address for the HTTP API and the console, with TLS. It uses the certificate of `tls_certificate_file`.
     /// None: no such listener.
     pub https: Option<SocketAddr>,
-    /// The data that callers on other machines may read without a credential. `read`: nodes, clients, topics and metrics. `metrics`:
-    /// only what Prometheus needs. `none`: nothing.
+    /// The data that guests may read: callers without a credential or local rights. `metrics`: only what Prometheus needs.
+    /// `read`: also nodes, clients, users and topics. `none`: nothing.
     pub http_guests: GuestAccess,
     /// The file with the admin token, which HTTP requests need to change anything. Requests of a named operator do not need
-    /// it. None: programs on this machine need no token.
+    /// it. None: root and the node's own account have local rights, and need no token.
     pub http_token: Option<AdminToken>,
-    /// The file with the read token, which HTTP requests need to read anything. None: anyone who reaches the address may
-    /// read.
+    /// The file with the read token, which HTTP requests need to read anything. None: `http_guests` decides
+    /// what callers without a credential see.
     pub http_read_token: Option<AdminToken>,
-    /// Treat requests through a reverse proxy on this machine like requests of local programs. Without `http_token`, every
-    /// client that the proxy lets pass may then change anything. The proxy must send `Host: localhost`.
+    /// Give local rights to every account of this machine, for a reverse proxy that lets only admins pass. It has no effect
+    /// with `http_token`. The proxy must send `Host: localhost`.
     pub http_proxy_authenticates: bool,
     /// The networks of the reverse proxies whose HTTP headers are trusted. The headers are `X-Forwarded-For`,
-    /// `http_operator_header` and `http_role_header`. Any program in such a network can claim to be any operator. Empty:
-    /// these headers are ignored.
+    /// `http_operator_header` and `http_role_header`. Any program in such a network can claim to be any operator, and none
+    /// has local rights. Empty: these headers are ignored.
     pub http_trusted_proxies: Vec<IpNet>,
     /// The HTTP header with an operator's name or JWT. A trusted proxy names the operator that it has authenticated in it, as
     /// in `X-Forwarded-User`. Any proxy may pass a JWT in it. None: no header is read.
@@ -231,7 +231,8 @@ pub struct Config {
     pub finds_members: bool,
     /// The networks of trusted proxies for MQTT clients. These proxies must send the PROXY protocol (version 1 or 2), which
     /// carries the client's address, on all listeners for clients. A PROXY header from any other address closes the
-    /// connection. If a network is too wide, clients in it can forge addresses. Empty: there are no proxies.
+    /// connection. Their clients need users or `allow_anonymous`. If a network is too wide, clients in it can forge
+    /// addresses. Empty: there are no proxies.
     pub trusted_proxies: Vec<IpNet>,
     /// Accept clients without a user name and password. On an address other than loopback, anyone who reaches the port
     /// can then read and publish everything. If there is a password file, such clients are accepted in addition to its

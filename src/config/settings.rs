@@ -147,7 +147,7 @@ pub const SETTINGS: &[Setting] = &[
         Listen,
         "http_proxy_authenticates",
         "",
-        "Let HTTP requests through a proxy on this machine change anything without the admin token",
+        "Let every account of this machine change anything by HTTP, for a proxy that lets only admins pass",
         |c| &mut c.http_proxy_authenticates,
     ),
     text(

@@ -74,7 +74,7 @@ fn three_values(setting: &Setting) -> [String; 3] {
         }
         "advertise_mqtt" | "advertise_cluster" | "advertise_http" => ["a:1", "b.example.org:2", "[::1]:3"],
         "join" => ["a:1,b:2", "c:3,mdns", "[::1]:4"],
-        "http_guests" => ["metrics", "none", "metrics"],
+        "http_guests" => ["read", "none", "read"],
         "http_operator_header" | "http_role_header" => ["X-A", "X-B", "X-C"],
         "http_role_separator" => [",", "|", ";"],
         "http_roles" => ["a=admin,b=viewer", "c=payloads", "d=publisher"],

@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, Method, Version, header};
+use axum::http::{HeaderMap, Method, header};
 
 use super::guard::{ApiCallerConnection, bearer};
 use super::refused::AdminRefusal;
@@ -20,7 +20,6 @@ pub(in crate::admin) const LOGIN_COOKIE_NAME_PREFIX: &str = "rumormq-login-";
 #[derive(Clone, Debug)]
 pub(in crate::admin) struct RequestHead {
     pub method: Method,
-    pub version: Version,
     pub path: Sensitive,
     pub headers: HeaderMap,
     pub caller: Option<ApiCallerConnection>,
@@ -38,6 +37,8 @@ pub(in crate::admin) struct Principal {
     pub groups: Option<String>,
     /// Whether the node has had the time to learn of operators that were removed while it was down.
     pub(super) is_current: bool,
+    /// Whether the sender has local rights, or why not.
+    pub(super) local_rights: Result<(), AdminRefusal>,
 }
 
 /// The name that a credential claims, its check, and its [groups](Principal::groups).
@@ -62,7 +63,6 @@ impl RequestHead {
     pub fn of(parts: &Parts) -> RequestHead {
         RequestHead {
             method: parts.method.clone(),
-            version: parts.version,
             path: Sensitive::new(parts.uri.path()),
             headers: parts.headers.clone(),
             caller: parts.extensions.get().copied(),
@@ -74,8 +74,15 @@ impl RequestHead {
     }
 
     /// Returns whether the peer has the address that programs on this machine have unless they choose another one.
-    pub(super) fn is_from_localhost(&self) -> bool {
+    fn is_from_localhost(&self) -> bool {
         self.peer().is_some_and(|peer| peer == Ipv4Addr::LOCALHOST || peer == Ipv6Addr::LOCALHOST)
+    }
+
+    /// Returns whether a browser sends the request. A page can remove none of these signs.
+    pub(super) fn is_from_browser(&self) -> bool {
+        self.headers.contains_key("sec-fetch-site")
+            || self.headers.contains_key(header::ORIGIN)
+            || self.logins().next().is_some()
     }
 
     /// Returns whether the sender has used TLS, to this node or to a proxy.
@@ -144,12 +151,17 @@ impl RequestHead {
 
     /// Returns the first valid login in the cookies. The others have ended, or are those of other clusters.
     fn login(&self, operators: &Operators) -> Option<Claimant> {
-        let cookies = self.values(header::COOKIE.as_str()).flat_map(|all| all.split(';'));
-        let mut logins = cookies
-            .filter_map(|cookie| cookie.trim().strip_prefix(LOGIN_COOKIE_NAME_PREFIX)?.split_once('='));
         let (operator, login) =
-            logins.find_map(|(_, text)| operators.find_by_active_login(text, clock::cluster_ms()))?;
+            self.logins().find_map(|text| operators.find_by_active_login(text, clock::cluster_ms()))?;
         Some((Some(operator.name.clone()), CredentialCheckResult::Login(operator, login), None))
+    }
+
+    /// Returns the texts of the cookies for logins.
+    fn logins(&self) -> impl Iterator<Item = &str> {
+        let cookies = self.values(header::COOKIE.as_str()).flat_map(|all| all.split(';'));
+        cookies.filter_map(|cookie| {
+            Some(cookie.trim().strip_prefix(LOGIN_COOKIE_NAME_PREFIX)?.split_once('=')?.1)
+        })
     }
 
     /// Returns the values of a header that are not empty.

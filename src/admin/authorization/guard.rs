@@ -1,32 +1,32 @@
 //! Decides which requests may read and which may make changes. A named operator has the rights of its role, from any
 //! address. The rest of this text is about requests without such a name.
 //!
-//! If a token is configured, requests that have it may make changes. Without one, requests from this machine may. But
-//! browsers run on this machine, too, and send requests for pages from anywhere. So the request must be one that such a
-//! page cannot make. It must name a loopback host: a foreign host name that resolves to this machine is not one. And it
-//! must state that its content is JSON, which a page of another origin may not do without a preflight request.
+//! Requests with the admin token may do everything. A node without that token gives these rights, the *local rights*, to its
+//! own account and to root. The kernel says which account owns the caller's socket. Every other caller is a guest, and so are
+//! all clients of a reverse proxy that has an account of its own.
 //!
-//! A reverse proxy runs on this machine, too, and sends requests for clients from anywhere. So a request with a sign of a
-//! proxy is not from this machine, unless the operator says that the proxy authenticates. A page can add such signs, so
-//! they never lift a condition.
+//! A browser may run under the node's account, and sends requests for pages from anywhere. So the request must be one that
+//! such a page cannot make. It must name a loopback host: a foreign host name that resolves to this machine is not one. And a
+//! change must state that its content is JSON, which a page of another origin may not do without a preflight request. A
+//! browser has local rights only until the cluster gets its first operator. Otherwise a viewer would become an admin by
+//! logging out.
 //!
-//! By default, anyone who reaches the address may read. If the address is loopback, a page must not read either by having its own
-//! host name resolve to it. So the request must name a loopback host, or no host, which browsers never do, or
-//! have the token.
+//! If the address is loopback, a page must not read as a guest either by having its own host name resolve to it. So the
+//! request must name a loopback host, or no host, which browsers never do, or have the token.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use axum::http::{HeaderMap, Method, Uri, header};
+use axum::http::{HeaderMap, Method, header};
 use parking_lot::RwLock;
 use prometheus::IntCounter;
 
 use super::credentials::{CredentialCheckResult, Principal, RequestHead};
 use super::refused::AdminRefusal;
 use crate::admin::Inspection;
-use crate::admin::proxy::is_forwarded;
 use crate::config::AdminToken;
+use crate::net::loopback::{is_loopback_host, is_loopback_origin, without_port};
 use crate::team::{GuestAccess, Right, SingleSignOnConfig};
 
 /// The name of a caller without any credential in the audit log.
@@ -41,16 +41,8 @@ pub(in crate::admin) struct ApiCallerConnection {
     pub reached: SocketAddr,
     /// Whether the connection has TLS.
     pub is_encrypted: bool,
-}
-
-/// The place from which a request comes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum RequestSource {
-    /// A program on this machine, or a proxy on it that authenticates.
-    Local,
-    /// Any other proxy on this machine.
-    Proxy,
-    Remote,
+    /// Whether the connection is on loopback, and the client's socket belongs to the node's account or to root.
+    pub is_own_account: bool,
 }
 
 /// Decides which requests are allowed.
@@ -58,7 +50,7 @@ enum RequestSource {
 pub struct Guard {
     /// The current tokens.
     tokens: Arc<RwLock<RequiredApiTokens>>,
-    /// Whether requests through a proxy on this machine count as local.
+    /// Whether every account has local rights, because one of them is that of a proxy that authenticates.
     proxy_authenticates: Arc<AtomicBool>,
     /// The rights of callers without a credential, and the settings of single sign-on.
     team: Arc<RwLock<(GuestAccess, Arc<SingleSignOnConfig>)>>,
@@ -78,7 +70,7 @@ struct RequiredApiTokens {
 }
 
 impl Guard {
-    /// Creates a guard. Changes need `token`, or a client on this machine if there is none. Reading needs either token
+    /// Creates a guard. Changes need `token`, or local rights if there is none. Reading needs either token
     /// if `read_token` is set.
     pub fn new(token: Option<AdminToken>, read_token: Option<AdminToken>) -> Guard {
         let tokens = RequiredApiTokens { change: token, read: read_token };
@@ -90,7 +82,7 @@ impl Guard {
         *self.tokens.write() = RequiredApiTokens { change: token, read: read_token };
     }
 
-    /// Sets whether requests through a proxy on this machine count as local.
+    /// Sets whether every caller on loopback has local rights.
     pub fn set_proxy_authenticates(&self, authenticates: bool) {
         self.proxy_authenticates.store(authenticates, Ordering::Relaxed);
     }
@@ -130,19 +122,18 @@ impl Guard {
         let named = node
             .filter(|_| of_token.is_none())
             .and_then(|node| head.operator(&sign_on, &node.team().operators, is_own_host));
+        let local_rights =
+            self.check_local_rights(head, || node.is_some_and(|node| node.team().operators.has_had_any()));
         let (name, proof, groups) = named.unwrap_or_else(|| {
-            let is_local = matches!(
-                self.check_change_request(self.source_of(head), &head.headers),
-                Ok(()) | Err(AdminRefusal::NotJson)
-            );
-            let place = is_local.then(|| if self.is_proxied(head) { "(proxy)" } else { "(local)" });
-            (of_token.or(place).map(str::to_owned), CredentialCheckResult::Unnamed, None)
+            let is_own_account = head.caller.is_some_and(|caller| caller.is_own_account);
+            let local = local_rights.is_ok().then_some(if is_own_account { "(local)" } else { "(proxy)" });
+            (of_token.or(local).map(str::to_owned), CredentialCheckResult::Unnamed, None)
         });
         let (name, is_current) = (
             name.filter(|it| !self.is_admin_or_read_token(it)).unwrap_or_else(|| GUEST_AUDIT_NAME.to_owned()),
             node.is_some_and(Inspection::has_joined),
         );
-        Principal { name, address: head.address(&sign_on), proof, groups, is_current }
+        Principal { name, address: head.address(&sign_on), proof, groups, is_current, local_rights }
     }
 
     /// Returns whether a text is the admin token or the read token.
@@ -197,19 +188,25 @@ impl Guard {
         right: Right,
     ) -> Result<(), AdminRefusal> {
         let is_read = matches!(head.method, Method::GET | Method::HEAD);
+        let is_shut_out = principal.name == GUEST_AUDIT_NAME && !self.team.read().0.includes(right);
         if is_read {
-            self.check_read(head.caller, &head.headers)?;
+            match self.check_read(head.caller, &head.headers) {
+                // The status of this refusal makes the console ask for a login.
+                Ok(()) | Err(AdminRefusal::ForeignHostRead) if right <= Right::Read && is_shut_out => {
+                    return Err(AdminRefusal::NoGuests);
+                }
+                checked => checked?,
+            }
             if is_expensive_path(head.path.reveal()) && is_cross_origin(&head.headers) {
                 return Err(AdminRefusal::FromElsewhere);
             }
         }
         if right <= Right::Read {
-            let is_allowed = principal.name != GUEST_AUDIT_NAME || self.team.read().0.includes(right);
-            return if is_allowed { Ok(()) } else { Err(AdminRefusal::NoGuests) };
+            return if is_shut_out { Err(AdminRefusal::NoGuests) } else { Ok(()) };
         }
         let checked = match head.path.reveal().ends_with("/trace") {
-            true => self.check_client_data_read(self.source_of(head), &head.headers),
-            false => self.check_change_request(self.source_of(head), &head.headers),
+            true => self.check_client_data_read(principal.local_rights, &head.headers),
+            false => self.check_change_request(principal.local_rights, &head.headers),
         };
         match checked {
             // A page of another origin can send a GET, but cannot read its answer.
@@ -231,28 +228,54 @@ impl Guard {
         Some(error)
     }
 
-    fn source_of(&self, head: &RequestHead) -> RequestSource {
-        match RequestSource::of(head.peer()) {
-            RequestSource::Local
-                if self.is_proxied(head) && !self.proxy_authenticates.load(Ordering::Relaxed) =>
-            {
-                RequestSource::Proxy
-            }
-            source => source,
+    /// Checks whether the sender of a request has local rights.
+    fn check_local_rights(
+        &self,
+        head: &RequestHead,
+        has_operators: impl FnOnce() -> bool,
+    ) -> Result<(), AdminRefusal> {
+        // The token also keeps out the clients of a tunnel that runs as root, which nothing else tells from root itself.
+        if self.tokens.read().change.is_some() {
+            return Err(AdminRefusal::NoToken);
         }
-    }
-
-    fn is_proxied(&self, head: &RequestHead) -> bool {
-        let sign_on = &self.team.read().1;
-        is_forwarded(head.version, &head.headers)
-            || is_from_non_local_page(&head.headers)
-            || sign_on.operator_header.as_ref().is_some_and(|name| head.headers.contains_key(name))
-            || head.peer().is_some_and(|peer| sign_on.trusts(peer) && !head.is_from_localhost())
+        let names_loopback = |name, is_loopback: fn(&str) -> bool| {
+            head.headers.get_all(name).iter().all(|value| value.to_str().is_ok_and(is_loopback))
+        };
+        let check_host =
+            names_loopback(header::HOST, is_loopback_host).then_some(()).ok_or(AdminRefusal::ForeignHost);
+        if self.proxy_authenticates.load(Ordering::Relaxed)
+            && head.peer().is_some_and(|peer| peer.is_loopback())
+        {
+            return check_host;
+        }
+        if !head.caller.is_some_and(|caller| caller.is_own_account) {
+            return Err(AdminRefusal::NotLocal);
+        }
+        let sign_on = self.team.read().1.clone();
+        let names_operator =
+            sign_on.operator_header.as_ref().is_some_and(|name| head.headers.contains_key(name));
+        if head.peer().is_some_and(|peer| sign_on.trusts(peer)) {
+            return Err(AdminRefusal::FromTrustedProxy);
+        }
+        // A proxy has vouched for a person, and the node has not believed it.
+        if names_operator {
+            return Err(AdminRefusal::NotLocal);
+        }
+        check_host?;
+        if !names_loopback(header::ORIGIN, is_loopback_origin) {
+            return Err(AdminRefusal::ForeignHost);
+        }
+        let has_sign_on = sign_on.operator_header.is_some() || sign_on.jwt.is_some();
+        if head.is_from_browser() && (has_sign_on || has_operators()) {
+            Err(AdminRefusal::NoLogin)
+        } else {
+            Ok(())
+        }
     }
 
     /// Returns whether the value of a Host header is a name that no other party can point at this machine.
     fn is_trusted_host(&self, host: &str) -> bool {
-        is_loopback(host) || self.hosts.iter().any(|own| own.eq_ignore_ascii_case(without_port(host)))
+        is_loopback_host(host) || self.hosts.iter().any(|own| own.eq_ignore_ascii_case(without_port(host)))
     }
 
     /// Checks a request that only reads.
@@ -285,7 +308,11 @@ impl Guard {
     }
 
     /// Checks a request that shows the data of clients. It must meet the conditions for changes and those for reading.
-    fn check_client_data_read(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
+    fn check_client_data_read(
+        &self,
+        local_rights: Result<(), AdminRefusal>,
+        headers: &HeaderMap,
+    ) -> Result<(), AdminRefusal> {
         let tokens = self.tokens.read();
         if let (None, Some(token)) = (&tokens.change, &tokens.read) {
             let given = bearer(headers).ok_or(AdminRefusal::NoReadToken)?;
@@ -294,33 +321,20 @@ impl Guard {
             }
         }
         drop(tokens);
-        self.check_change_request(source, headers)
+        self.check_change_request(local_rights, headers)
     }
 
     /// Checks a request that makes changes.
-    fn check_change_request(&self, source: RequestSource, headers: &HeaderMap) -> Result<(), AdminRefusal> {
+    fn check_change_request(
+        &self,
+        local_rights: Result<(), AdminRefusal>,
+        headers: &HeaderMap,
+    ) -> Result<(), AdminRefusal> {
         if let Some(token) = &self.tokens.read().change {
             return check_token(token, bearer(headers));
         }
-        match source {
-            RequestSource::Local => {}
-            RequestSource::Proxy => return Err(AdminRefusal::Forwarded),
-            RequestSource::Remote => return Err(AdminRefusal::NotLocal),
-        }
-        if !headers.get(header::HOST).is_some_and(|host| host.to_str().is_ok_and(is_loopback)) {
-            return Err(AdminRefusal::ForeignHost);
-        }
+        local_rights?;
         if is_json(headers) { Ok(()) } else { Err(AdminRefusal::NotJson) }
-    }
-}
-
-impl RequestSource {
-    fn of(address: Option<IpAddr>) -> RequestSource {
-        if address.is_some_and(|address| address.to_canonical().is_loopback()) {
-            RequestSource::Local
-        } else {
-            RequestSource::Remote
-        }
     }
 }
 
@@ -354,30 +368,6 @@ fn is_cross_origin(headers: &HeaderMap) -> bool {
     site.is_some_and(|site| site != b"same-origin" && site != b"none")
 }
 
-/// Returns whether a browser states that its page is not from this machine, though the request names this machine. Then
-/// a proxy has replaced the name.
-fn is_from_non_local_page(headers: &HeaderMap) -> bool {
-    let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
-    let origin = text(header::ORIGIN).and_then(|origin| origin.parse::<Uri>().ok());
-    let origin = origin.filter(|origin| matches!(origin.scheme_str(), Some("http" | "https")));
-    origin.is_some_and(|origin| !origin.host().is_some_and(is_loopback))
-        && text(header::HOST).is_some_and(is_loopback)
-}
-
-/// Returns whether the value of a Host header names this machine by a name that no other party can point at it.
-fn is_loopback(host: &str) -> bool {
-    let name = without_port(host);
-    name.eq_ignore_ascii_case("localhost") || name.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
-}
-
-/// Returns the name or address in the value of a Host header.
-fn without_port(host: &str) -> &str {
-    match host.strip_prefix('[') {
-        Some(rest) => rest.split(']').next().unwrap_or(rest),
-        None => host.split(':').next().unwrap_or(host),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -386,59 +376,51 @@ mod tests {
         pairs.iter().map(|(name, value)| (name.clone(), value.parse().unwrap())).collect()
     }
 
-    #[test]
-    fn without_a_token_only_local_programs_may_make_changes() {
-        let guard = Guard::default();
-        let check = |caller: &str, host: &str, media_type: &str| {
-            let headers = headers(&[(header::HOST, host), (header::CONTENT_TYPE, media_type)]);
-            guard.check_change_request(RequestSource::of(caller.parse().ok()), &headers)
-        };
-        for caller in ["127.0.0.1", "127.3.2.1", "::1", "::ffff:127.0.0.1"] {
-            for host in ["localhost", "LOCALHOST:18083", "127.0.0.1:18083", "[::1]:18083", "[::1]"] {
-                assert_eq!(check(caller, host, "application/json"), Ok(()), "{caller} {host}");
-            }
-        }
-        assert_eq!(check("127.0.0.1", "localhost", "Application/JSON; charset=utf-8"), Ok(()));
-        for caller in ["10.0.0.1", "", "fe80::1", "::ffff:10.0.0.1"] {
-            assert_eq!(
-                check(caller, "localhost", "application/json"),
-                Err(AdminRefusal::NotLocal),
-                "{caller}"
-            );
-        }
-        for host in [
-            "evil.example",
-            "localhost.evil.example",
-            "127.0.0.1.evil.example",
-            "10.0.0.1",
-            "",
-            "[::1",
-            "[::2]",
-        ] {
-            let expected = if host == "[::1" { Ok(()) } else { Err(AdminRefusal::ForeignHost) };
-            assert_eq!(check("127.0.0.1", host, "application/json"), expected, "{host}");
-        }
-        for media_type in ["text/plain", "", "application/jsonp", "application/x-www-form-urlencoded"] {
-            assert_eq!(
-                check("127.0.0.1", "localhost", media_type),
-                Err(AdminRefusal::NotJson),
-                "{media_type}"
-            );
-        }
-        assert_eq!(
-            guard.check_change_request(RequestSource::Local, &HeaderMap::new()),
-            Err(AdminRefusal::ForeignHost)
-        );
+    fn head(is_own_account: bool, pairs: &[(header::HeaderName, &str)]) -> RequestHead {
+        let address = "127.0.0.1:1".parse().unwrap();
+        let caller = ApiCallerConnection { address, reached: address, is_encrypted: false, is_own_account };
+        let path = crate::sensitive::Sensitive::new("/");
+        RequestHead { method: Method::POST, path, headers: headers(pairs), caller: Some(caller) }
     }
 
     #[test]
-    fn a_page_of_another_host_shows_a_proxy() {
-        let of = |origin| {
-            is_from_non_local_page(&headers(&[(header::HOST, "127.0.0.1:1"), (header::ORIGIN, origin)]))
+    fn local_rights_need_the_account_and_a_request_that_no_foreign_page_makes() {
+        let check = |is_own, name, value| {
+            Guard::default().check_local_rights(&head(is_own, &[(name, value)]), || false)
         };
-        let origins =
-            ["https://example.org", "http://localhost:1", "http://[::1]:1", "null", "moz-extension://a"];
-        assert_eq!(origins.map(of), [true, false, false, false, false]);
+        for host in ["localhost", "LOCALHOST:18083", "127.0.0.1:18083", "[::1]:18083", "[::1]"] {
+            assert_eq!(check(true, header::HOST, host), Ok(()), "{host}");
+            assert_eq!(check(false, header::HOST, host), Err(AdminRefusal::NotLocal), "{host}");
+        }
+        for host in
+            ["evil.example", "localhost.evil.example", "127.0.0.1.evil.example", "10.0.0.1", "", "[::2]"]
+        {
+            assert_eq!(check(true, header::HOST, host), Err(AdminRefusal::ForeignHost), "{host}");
+        }
+        let origins = ["https://example.org", "null", "http://localhost:1", "http://[::1]:1"];
+        assert_eq!(origins.map(|it| check(true, header::ORIGIN, it).is_ok()), [false, false, true, true]);
+    }
+
+    #[test]
+    fn a_token_or_a_trusted_proxy_at_the_address_ends_local_rights() {
+        let guard = Guard::new(AdminToken::parse_file(b"0123456789abcdef").ok(), None);
+        assert_eq!(guard.check_local_rights(&head(true, &[]), || false), Err(AdminRefusal::NoToken));
+        let guard = Guard::default();
+        let sign_on =
+            SingleSignOnConfig { proxies: vec!["127.0.0.1/32".parse().unwrap()], ..Default::default() };
+        guard.set_guest_access_and_sign_on(GuestAccess::default(), sign_on);
+        assert_eq!(guard.check_local_rights(&head(true, &[]), || false), Err(AdminRefusal::FromTrustedProxy));
+    }
+
+    #[test]
+    fn a_change_with_local_rights_states_that_it_is_json() {
+        let check = |media_type| {
+            Guard::default().check_change_request(Ok(()), &headers(&[(header::CONTENT_TYPE, media_type)]))
+        };
+        assert_eq!(check("Application/JSON; charset=utf-8"), Ok(()));
+        for media_type in ["text/plain", "", "application/jsonp", "application/x-www-form-urlencoded"] {
+            assert_eq!(check(media_type), Err(AdminRefusal::NotJson), "{media_type}");
+        }
     }
 
     #[test]
@@ -446,7 +428,10 @@ mod tests {
         let token = AdminToken::parse_file(b"0123456789abcdef\n").unwrap();
         let guard = Guard::new(Some(token), None);
         let check = |value: &str| {
-            guard.check_change_request(RequestSource::Remote, &headers(&[(header::AUTHORIZATION, value)]))
+            guard.check_change_request(
+                Err(AdminRefusal::NotLocal),
+                &headers(&[(header::AUTHORIZATION, value)]),
+            )
         };
         assert_eq!(check("Bearer 0123456789abcdef"), Ok(()));
         assert_eq!(check("bearer 0123456789abcdef"), Ok(()));
@@ -464,7 +449,7 @@ mod tests {
             assert_eq!(check(none), Err(AdminRefusal::NoToken), "{none}");
         }
         let local = headers(&[(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")]);
-        assert_eq!(guard.check_change_request(RequestSource::Local, &local), Err(AdminRefusal::NoToken));
+        assert_eq!(guard.check_change_request(Ok(()), &local), Err(AdminRefusal::NoToken));
     }
 
     #[test]
@@ -476,6 +461,7 @@ mod tests {
                 address: "127.0.0.1:5000".parse().unwrap(),
                 reached,
                 is_encrypted: false,
+                is_own_account: false,
             })
         };
         for host in ["localhost:18083", "127.0.0.1", "[::1]:18083"] {
@@ -512,13 +498,13 @@ mod tests {
         assert_eq!(check("Basic abc"), Err(AdminRefusal::NoReadToken));
         assert_eq!(guard.check_read(None, &HeaderMap::new()), Err(AdminRefusal::NoReadToken));
         let reader = headers(&[(header::AUTHORIZATION, "Bearer 0123456789abcdef-read")]);
-        assert_eq!(guard.check_change_request(RequestSource::Local, &reader), Err(AdminRefusal::WrongToken));
+        assert_eq!(guard.check_change_request(Ok(()), &reader), Err(AdminRefusal::WrongToken));
     }
 
     #[test]
     fn a_client_that_may_not_read_gets_no_messages() {
         let guard = Guard::new(None, AdminToken::parse_file(b"0123456789abcdef-read").ok());
-        let local = RequestSource::Local;
+        let local = Ok(());
         let request = [(header::HOST, "localhost"), (header::CONTENT_TYPE, "application/json")];
         assert_eq!(guard.check_change_request(local, &headers(&request)), Ok(()));
         assert_eq!(guard.check_client_data_read(local, &headers(&request)), Err(AdminRefusal::NoReadToken));

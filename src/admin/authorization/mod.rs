@@ -2,7 +2,7 @@
 //!
 //! Every request passes [`authorize`] with the [`EndpointPolicy`] of its path, so no path is without one. A credential that names
 //! an operator (`credentials`) decides by that operator's role. A request without such a credential is judged by the
-//! node's own tokens and by its address (`guard`).
+//! node's own tokens and by the account that sends it (`guard`).
 
 mod credentials;
 mod guard;

@@ -11,7 +11,8 @@ pub(in crate::admin) enum AdminRefusal {
     NoToken,
     WrongToken,
     NotLocal,
-    Forwarded,
+    FromTrustedProxy,
+    NoLogin,
     ForeignHost,
     ForeignHostRead,
     ForeignHostWithoutToken,
@@ -38,15 +39,19 @@ impl AdminRefusal {
             AdminRefusal::WrongToken => (StatusCode::UNAUTHORIZED, "this is not the admin token"),
             AdminRefusal::NotLocal => (
                 StatusCode::FORBIDDEN,
-                "without an admin token only callers on this machine's loopback address change anything: ask there, use the API token from `rumormq operators add`, or give the node --http-token-file",
+                "only root and the node's own account need no credential, on its loopback address: ask there, use the API token from `rumormq operators add`, or give the node --http-token-file",
             ),
-            AdminRefusal::Forwarded => (
+            AdminRefusal::FromTrustedProxy => (
                 StatusCode::FORBIDDEN,
-                "this request has come through a proxy, so it is not from this machine: give the node --http-token-file, or --http-proxy-authenticates if the proxy lets only operators pass",
+                "this request comes from one of http_trusted_proxies, and names no operator: use an operator's API token, or give the node --http-token-file",
+            ),
+            AdminRefusal::NoLogin => (
+                StatusCode::FORBIDDEN,
+                "this cluster has operators, so a browser has to log in: `rumormq operators add NAME --role admin --password` makes a login",
             ),
             AdminRefusal::ForeignHost => (
                 StatusCode::FORBIDDEN,
-                "the Host header has to name localhost or a loopback address: have a proxy send that, or give the node --http-token-file",
+                "without a credential, the Host and Origin headers have to name localhost or a loopback address: ask there, use an operator's API token, or give the node --http-token-file",
             ),
             AdminRefusal::ForeignHostWithoutToken => (
                 StatusCode::UNAUTHORIZED,
@@ -69,9 +74,10 @@ impl AdminRefusal {
             AdminRefusal::WrongReadToken => {
                 (StatusCode::UNAUTHORIZED, "this is neither the token for reading nor the admin token")
             }
-            AdminRefusal::NoGuests => {
-                (StatusCode::UNAUTHORIZED, "this node has no guests: log in, or give an operator's API token")
-            }
+            AdminRefusal::NoGuests => (
+                StatusCode::UNAUTHORIZED,
+                "guests may not see this: log in, give an API token, or set http_guests on the node",
+            ),
             AdminRefusal::UnknownOperator => (
                 StatusCode::UNAUTHORIZED,
                 "no operator has this API token: it is not whole, or its operator was removed or replaced",

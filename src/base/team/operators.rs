@@ -145,6 +145,12 @@ impl Operators {
         register.records.contains_key(name) || register.removals_of(name).next().is_some()
     }
 
+    /// Returns whether the cluster has an operator, or has had one.
+    pub fn has_had_any(&self) -> bool {
+        let register = self.0.read();
+        !register.records.is_empty() || !register.removals.is_empty()
+    }
+
     /// Returns the operator with this API token.
     pub fn with_token(&self, token: &str) -> Option<Operator> {
         let (name, register) = (&escape_operator_name(&Operators::name_in_token(token)?), self.0.read());

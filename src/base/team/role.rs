@@ -51,9 +51,9 @@ pub struct OperatorRights {
 #[non_exhaustive]
 pub enum GuestAccess {
     /// Nodes, clients, topics and metrics.
-    #[default]
     Read,
     /// Only the metrics, and the list of nodes that have them.
+    #[default]
     Metrics,
     /// Nothing.
     None,

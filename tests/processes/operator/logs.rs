@@ -39,6 +39,7 @@ fn no_secret_is_ever_logged() {
             .flag("--acl-file", &rules)
             .flag("--cookie-file", &cookies)
             .flag("--http-token-file", &tokens)
+            .flag("--http-guests", "read")
             .flag("--config", &config)
     };
     let one = launch("n1").start();

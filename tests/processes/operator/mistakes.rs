@@ -218,7 +218,7 @@ fn changes_from_another_machine_without_a_token() {
     let Output { status, stderr, .. } = leave(&[]);
     let said = String::from_utf8_lossy(&stderr);
     assert_eq!(status.code(), Some(1), "{said}");
-    assert!(said.contains("only callers on this machine's loopback address change anything"), "{said}");
+    assert!(said.contains("only root and the node's own account need no credential"), "{said}");
     assert!(said.contains("--http-token-file"), "{said}");
 }
 

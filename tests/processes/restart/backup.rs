@@ -255,7 +255,11 @@ fn an_export_needs_the_http_port_of_one_node_only() {
     let launch =
         |name| Launch::new(name).flag("--advertise-http", &closed).flag("--max-packet-size", "4000000");
     let first = launch("n1").start();
-    let second = launch("n2").flag("--http-token-file", &token).join(first.cluster_addr()).start();
+    let second = launch("n2")
+        .flag("--http-token-file", &token)
+        .flag("--http-guests", "read")
+        .join(first.cluster_addr())
+        .start();
     await_converged(&[&first, &second]);
     let mut subscriber = Client::connect(second.mqtt_addr(), lasting("a", 3600));
     subscriber.subscribes(&[("t", options(Q1))], "0x01");

@@ -70,6 +70,7 @@ def requests(node, names):
 @pytest.mark.needs(*Postgres.NEEDS)
 def test_no_route_and_no_log_gives_a_payload_or_a_secret_away(site):
     flags = [f"--http-token-file={site.file('token', 'MARKED-admin-token')}", f"--secret-sources=file:{site.directory}", "--log-level=debug"]
+    flags.append("--http-guests=read")
     a = site.node("a", "--new-cluster", *flags)
     b = site.node("b", a.invite("first"), *flags)
     a.headers = b.headers = bearer("MARKED-admin-token")

@@ -87,7 +87,8 @@ def test_only_the_separator_separates_groups(site):
 
 
 def test_every_name_can_be_locked_out_also_in_a_restored_cluster(site):
-    node, restored, names = site.node("a", *PROXY), site.node("b", *PROXY), ["auth0|123", "o'neil@example.org", "CORP\\ann", "a/b c"]
+    flags = [*PROXY, f"--http-token-file={site.file('token', 'an-admin-token-for-the-test')}"]
+    node, restored, names = site.node("a", *flags), site.node("b", *flags), ["auth0|123", "o'neil@example.org", "CORP\\ann", "a/b c"]
     for name in names:
         node.run("operators", "add", name, "--role", "viewer")
         node.run("operators", "remove", name)

@@ -8,18 +8,19 @@ use std::process::Command;
 
 use support::client::{Client, Q1, connect, options, publish};
 use support::describe::describe;
-use support::needs::has_program;
+use support::needs::{self, has_program};
 use support::processes::nginx::Nginx;
 use support::processes::{Launch, PATIENCE};
+use tokio_tungstenite::tungstenite::{self, ClientRequestBuilder, Message};
 
 const TOKEN: &str = "the-token-of-this-node";
 const BEARER: &str = "Authorization: Bearer the-token-of-this-node\r\n";
 const MESSAGE: &str = r#"{"topic": "t", "payload": "p"}"#;
 const EXAMPLE: &str = include_str!("../../../examples/deploy/nginx/rumormq.conf");
-/// The least that an operator may write.
+/// The least that an operator may write. From version 1.29.7, nginx speaks HTTP/1.1 by default.
 const BARE: &str = "server { listen 443 ssl;
     ssl_certificate /etc/nginx/example.org.pem; ssl_certificate_key /etc/nginx/example.org.key;
-    location /rumormq/ { proxy_pass http://127.0.0.1:18083/; } }";
+    location /rumormq/ { proxy_pass http://127.0.0.1:18083/; proxy_http_version 1.1; } }";
 
 /// Sends a request as a browser at `example.org` does. Returns the whole answer.
 fn ask(nginx: &Nginx, request: &str, headers: &str, body: &str) -> String {
@@ -103,21 +104,37 @@ fn a_box_reaches_its_hub_through_the_example() {
 
 #[test]
 #[ignore = "needs nginx"]
-fn requests_through_a_proxy_are_not_local() {
-    if !has_program("nginx") {
+fn callers_through_a_proxy_are_guests() {
+    if !has_program("nginx") || !needs::has("root", Nginx::has_own_account()) {
         return;
     }
     let node = Launch::new("n1").start();
-    let with_header = EXAMPLE.replace("Host $host", "Host localhost");
-    for (name, site) in [("bare", BARE), ("header", &with_header)] {
+    for (name, site) in [("bare", BARE), ("guests", EXAMPLE)] {
         let nginx = Nginx::start(&directory(name), site, &node);
-        has(&ask(&nginx, "GET /rumormq/api/v1/cluster", "", ""), 200, "n1@");
-        has(&ask(&nginx, "GET /rumormq/api/v1/rights", "", ""), 200, r#""may_change":false"#);
+        has(&ask(&nginx, "GET /rumormq/healthz", "", ""), 200, "");
+        has(&ask(&nginx, "GET /rumormq/api/v1/cluster", "", ""), 401, "log in");
         has(&ask(&nginx, "POST /rumormq/api/v1/publish", "", MESSAGE), 403, "--http-token-file");
-        has(&ask(&nginx, "GET /rumormq/api/v1/config", "", ""), 403, "--http-proxy-authenticates");
-        has(&ask(&nginx, "POST /rumormq/api/v1/trace", "", r##"{"topic": "#"}"##), 403, "proxy");
+        has(&ask(&nginx, "GET /rumormq/api/v1/config", "", ""), 403, "--http-token-file");
+        has(&ask(&nginx, "POST /rumormq/api/v1/trace", "", r##"{"topic": "#"}"##), 403, "own account");
     }
     assert_eq!(node.call("POST", "/api/v1/publish", MESSAGE).0, 200);
+}
+
+#[test]
+#[ignore = "needs nginx"]
+fn an_anonymous_client_is_refused_through_the_example() {
+    if !has_program("nginx") {
+        return;
+    }
+    let node = Launch::new("n1").flag("--ws", "127.0.0.1:0").start();
+    let site = EXAMPLE.replace("127.0.0.1:8083", &node.listener("ws").to_string());
+    let nginx = Nginx::start(&directory("anonymous"), &site, &node);
+    let request =
+        ClientRequestBuilder::new("ws://localhost/mqtt".parse().expect("a URL")).with_sub_protocol("mqtt");
+    let stream = TcpStream::connect(nginx.plain.address()).expect("it listens");
+    let (mut socket, _) = tungstenite::client(request, stream).expect("a WebSocket");
+    socket.send(Message::binary(&b"\x10\x0c\0\x04MQTT\x04\x02\0\0\0\0"[..])).expect("sent");
+    assert_eq!(socket.read().expect("a CONNACK").into_data()[..], [0x20, 2, 0, 5], "not authorized");
 }
 
 #[test]
@@ -172,7 +189,8 @@ fn a_proxy_that_authenticates_takes_the_place_of_the_token() {
     let (directory, node) =
         (directory("users"), Launch::new("n1").flag("--http-proxy-authenticates", "true").start());
     fs::write(directory.join("rumormq.users"), "ann:{PLAIN}right\n").expect("written");
-    let nginx = Nginx::start(&directory, &EXAMPLE.replace("proxy_set_header Host $host;", lines), &node);
+    let nginx =
+        Nginx::start(&directory, &EXAMPLE.replace("proxy_set_header Host $server_name;", lines), &node);
     let (has_banned, said) = command(&nginx, "ann:right@", &["ban", "--client", "c"]);
     assert!(has_banned, "{said}");
     let (has_banned, said) = command(&nginx, "ann:mistyped@", &["ban", "--client", "c"]);

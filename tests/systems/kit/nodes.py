@@ -51,6 +51,8 @@ class Node:
         if not self.has_disk:
             # Earlier releases lack the flag, and ignore the variable.
             options["env"] = {**options.get("env", os.environ), "RUMORMQ_IN_MEMORY": "true"}
+        # Without a token, a test is a guest on any address but loopback.
+        command += [] if self.headers or self.host.startswith("127.") else ["--http-guests=read"]
         # Another thread may end while the node is still needed.
         if threading.current_thread() is threading.main_thread():
             options.setdefault("preexec_fn", end_with_parent)

@@ -90,10 +90,7 @@ fn guessing_is_stopped_and_a_logout_and_a_removal_end_what_is_open() {
     let (own, foreign) = (("sec-fetch-site", "same-origin"), ("sec-fetch-site", "same-site"));
     assert_eq!(with_login("GET", "/api/v1/rights", own).body["operator"], "ada");
     assert_eq!([foreign, own].map(|site| with_login("DELETE", "/api/v1/login", site).status), [403, 200]);
-    assert_eq!(
-        nodes[0].request("GET", "/api/v1/rights", &[("cookie", &cookie)], "").body["has_login"],
-        false
-    );
+    assert_eq!(nodes[0].request("GET", "/api/v1/rights", &[("cookie", &cookie)], "").status, 401);
     let tries: Vec<u16> = (0..11).map(|_| log_in(&nodes[0], "a guess").status).collect();
     assert_eq!(tries, [[401; 10].as_slice(), &[429]].concat());
 

@@ -1,6 +1,7 @@
 //! A team runs a cluster: named operators, the audit log, revisions, and the rights of single users.
 
 mod audit;
+mod local_rights;
 mod revisions;
 mod routes;
 mod sign_on;

@@ -69,6 +69,7 @@ fn every_route_has_a_rule_and_every_change_one_entry() {
     let directory = Directory::new("team-routes");
     let node = Launch::new("n1")
         .flag("--password-file", &directory.users(&[]))
+        .flag("--http-guests", "read")
         .environment("RUMORMQ_LOG_LEVEL", "info")
         .start();
     apply(
@@ -98,8 +99,8 @@ fn every_route_has_a_rule_and_every_change_one_entry() {
             let method = if action == "watch" { "HEAD".to_owned() } else { method.to_uppercase() };
             for (caller, token) in CALLERS.iter().zip(&tokens) {
                 let token = format!("Bearer {token}");
-                // Without a sign of a proxy, a caller without a token would be a local admin.
-                let headers = [("x-forwarded-for", "192.0.2.1"), ("authorization", &token)];
+                // A caller without a token would have local rights, unless it is a browser.
+                let headers = [("sec-fetch-site", "same-origin"), ("authorization", &token)];
                 let headers = &headers[..if *caller == "guest" { 1 } else { 2 }];
                 let answer = node.request(
                     &method,

@@ -8,7 +8,7 @@ use support::directory::Directory;
 use support::processes::Launch;
 use support::tokens::{hs256, token};
 
-use super::{add_operator, entries, with_token};
+use super::{add_operator, with_token};
 
 #[test]
 fn a_trusted_proxy_names_the_operator_its_groups_and_its_address() {
@@ -31,7 +31,9 @@ fn a_trusted_proxy_names_the_operator_its_groups_and_its_address() {
         ["staff", "admin", "staff, ops"].map(|groups| ban(&trusting, groups, forwarded)),
         [403, 403, 200]
     );
-    let entry = &entries(&trusting, "kind=change")[0];
+    let as_admin = [("remote-user", "ada@example.org"), ("remote-groups", "ops")];
+    let entry = &trusting.request("GET", "/api/v1/audit?kind=change", &as_admin, "").body["entries"][0];
+    assert_eq!(trusting.call("POST", "/api/v1/bans", r#"{"client": "c"}"#).0, 403, "the proxy names nobody");
     assert_eq!(json!([entry["operator"], entry["address"]]), json!(["ada@example.org", "192.0.2.1"]));
     assert_eq!(
         ban(&trusting, "ops", ("sec-fetch-site", "cross-site")),
@@ -85,7 +87,7 @@ fn a_jwt_names_the_operator_and_its_role() {
 fn an_operator_uses_tls_while_prometheus_and_local_commands_go_on() {
     let (directory, authority) = (Directory::new("team-tls"), Authority::new());
     let identity = authority.server();
-    let launch = Launch::new("n1").flag("--https", "127.0.0.1:0").flag("--http-guests", "metrics");
+    let launch = Launch::new("n1").flag("--https", "127.0.0.1:0");
     let launch = launch.flag("--tls-certificate-file", &identity.certificate.to_string_lossy());
     let node = launch.flag("--tls-key-file", &identity.key.to_string_lossy()).start();
     let token = directory.write("token", &add_operator(&node, "bob", &["--role", "viewer"]));
@@ -100,6 +102,6 @@ fn an_operator_uses_tls_while_prometheus_and_local_commands_go_on() {
     ]);
     let output = command.env("SSL_CERT_FILE", authority.certificate()).output().expect("it runs");
     assert!(String::from_utf8_lossy(&output.stdout).contains("bob"), "{output:?}");
-    let of_guest = |path| node.request("GET", path, &[("x-forwarded-for", "192.0.2.1")], "").status;
+    let of_guest = |path| node.request("GET", path, &[("sec-fetch-site", "none")], "").status;
     assert_eq!(["/metrics", "/api/v1/prometheus/targets", "/api/v1/clients"].map(of_guest), [200, 200, 401]);
 }

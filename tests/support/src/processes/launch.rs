@@ -62,9 +62,10 @@ impl Launch {
         Launch::within_at(namespace, namespace.address(), name)
     }
 
-    /// Prepares a node in a network namespace, at another of its addresses.
+    /// Prepares a node in a network namespace, at another of its addresses. A test is a guest there, and may read.
     pub fn within_at(namespace: &Arc<Namespace>, address: IpAddr, name: &str) -> Launch {
-        let launch = Launch::on(address, name).flag("--allow-anonymous", "true");
+        let launch =
+            Launch::on(address, name).flag("--allow-anonymous", "true").flag("--http-guests", "read");
         Launch { namespace: Some(namespace.clone()), ..launch }
     }
 
@@ -108,8 +109,14 @@ impl Launch {
 
     /// Removes all seeds that were given before.
     #[must_use]
-    pub fn without_seeds(mut self) -> Launch {
-        self.arguments.retain(|argument| !argument.starts_with("--join="));
+    pub fn without_seeds(self) -> Launch {
+        self.without_flag("--join")
+    }
+
+    /// Removes a flag that was given before.
+    #[must_use]
+    pub fn without_flag(mut self, name: &str) -> Launch {
+        self.arguments.retain(|argument| argument.split('=').next() != Some(name));
         self
     }
 

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::net::TcpStream;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
@@ -34,12 +35,21 @@ impl Nginx {
             paths.concat()
         );
         fs::write(directory.join("nginx.conf"), text).expect("written");
-        let mut command = Command::new("/usr/sbin/nginx");
+        let mut command = Command::new("setpriv");
+        if Nginx::has_own_account() {
+            command.args(["--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]);
+        }
+        command.arg("/usr/sbin/nginx");
         command.args(["-e", "stderr", "-c", "nginx.conf", "-p"]).arg(directory);
         let child = command.stdin(Stdio::null()).spawn().expect("it starts");
         let nginx = Nginx { child, plain, tls, directory: directory.to_owned() };
         awaits("nginx listens", PATIENCE, || TcpStream::connect(nginx.tls.address()).is_ok());
         nginx
+    }
+
+    /// Returns whether nginx gets an account of its own, as its workers usually have. That needs root.
+    pub fn has_own_account() -> bool {
+        fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0)
     }
 }
 

@@ -16,7 +16,7 @@ const TOKEN: &str = "the-token-of-this-node";
 fn with_token(launch: Launch, test: &str) -> Launch {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("team-{test}-{}", std::process::id()));
     std::fs::write(&path, TOKEN).expect("a writable folder");
-    launch.flag("--http-token-file", &path.to_string_lossy()).flag("--http-guests", "metrics")
+    launch.flag("--http-token-file", &path.to_string_lossy())
 }
 
 #[track_caller]
@@ -51,6 +51,7 @@ fn an_operator_logs_in_on_one_node_goes_on_at_another_and_is_out_when_removed() 
 
     let mut browser = Browser::on("login", &nodes[0]);
     browser.shows("Log in to see this cluster.");
+    browser.shows("rumormq operators add NAME --role admin --password");
     browser.is_accessible();
     for (password, text) in
         [("a wrong secret", "the name or the password is wrong"), ("a long secret", "ada (admin)")]

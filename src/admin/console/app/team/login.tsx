@@ -72,6 +72,12 @@ export function LoginPage({ rights, error, hasEnded, changed }: LoginProps): JSX
             </button>
           </form>
         )}
+        {!rights?.role && (
+          <Note>
+            To get a login, run <code>rumormq operators add NAME --role admin --password</code> on the node's machine,
+            as root or as the node's account.
+          </Note>
+        )}
         {(rights?.has_login || rights?.has_token) && (
           <form class="row" onSubmit={submit(setPassword, "You have the new password.")}>
             {rights.has_login && field("Password", "password", "current-password")}
