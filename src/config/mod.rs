@@ -131,9 +131,9 @@ pub struct Config {
     /// Use no default for `data_dir`, and keep nothing on disk. When the process ends, its sessions, messages and users are lost,
     /// unless another node has them.
     pub in_memory: bool,
-    /// When changes in `data_dir` are flushed to disk. This decides what a power failure loses. `always`: before clients get
-    /// an acknowledgement, which costs each acknowledgement a write to the disk. `interval`: every 50 ms. `never`: when the
-    /// operating system writes them.
+    /// When changes in `data_dir` are flushed to disk. This decides what a power failure loses. `auto`: before clients get an
+    /// acknowledgement, unless a second node has the changes. `always`: also if it has, and before deliveries to persistent
+    /// sessions. `interval`: every 50 ms. `never`: when the operating system writes them.
     pub fsync: Fsync,
     /// How long retained QoS 0 messages may wait before they are written to `data_dir`. It does not apply if `fsync` is
     /// `always`. A crash loses these messages unless another node has them. A shorter time wears out flash memory sooner.

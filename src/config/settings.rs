@@ -70,7 +70,7 @@ pub const SETTINGS: &[Setting] = &[
         Top,
         "fsync",
         "WHEN",
-        "When changes to the data directory are flushed to disk: always, interval (50 ms) or never",
+        "When changes to the data directory are flushed to disk: auto, always, interval (50 ms) or never",
         |c| &mut c.fsync,
     ),
     number_setting(

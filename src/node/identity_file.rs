@@ -12,9 +12,10 @@ use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
+use super::saver::UnsyncedMark;
 use crate::broker::Broker;
 use crate::cluster::{Cluster, wakeups};
-use crate::config::{Config, Fsync};
+use crate::config::Config;
 use crate::machine::clock;
 use crate::machine::spawn;
 use crate::store::LastIncarnationState;
@@ -174,7 +175,7 @@ impl IdentityWriter {
     pub(super) fn start(
         dir: Arc<DataDir>,
         written: StoredIdentity,
-        (broker, cluster): (Arc<Broker>, Arc<Cluster>),
+        (mark, cluster): (Arc<UnsyncedMark>, Arc<Cluster>),
         errors: IntCounter,
         config: &Config,
     ) -> IdentityWriter {
@@ -183,14 +184,13 @@ impl IdentityWriter {
         let book = IdentityWriterState {
             lacks_stored_state: lacks_stored_state.clone(),
             dir,
-            broker,
+            mark,
             cluster,
-            syncs_while_unused: config.fsync == Fsync::Interval,
             written,
             failing: false,
             errors,
             is_founder: config.new_cluster,
-            unsynced_on: crate::machine::boot_id().filter(|_| config.fsync != Fsync::Always),
+            boot: crate::machine::boot_id(),
         };
         IdentityWriter { stop, task: spawn(book.write_until_stopped(stopping)), lacks_stored_state }
     }
@@ -241,14 +241,12 @@ pub(super) fn register_write_error_counter(registry: &Registry) -> IntCounter {
 
 struct IdentityWriterState {
     dir: Arc<DataDir>,
-    broker: Arc<Broker>,
+    mark: Arc<UnsyncedMark>,
     cluster: Arc<Cluster>,
-    /// Whether nothing is acknowledged without a sync until the file says that the node is in use.
-    syncs_while_unused: bool,
     written: StoredIdentity,
     failing: bool,
-    /// See [`LastIncarnationState::unsynced_on`].
-    unsynced_on: Option<String>,
+    /// The value of the mark: see [`LastIncarnationState::unsynced_on`].
+    boot: Option<String>,
     /// Whether the node runs with `new_cluster`.
     is_founder: bool,
     /// Whether the node has started without its cluster's state, and has not stored that state yet.
@@ -276,8 +274,8 @@ impl IdentityWriterState {
             {
                 self.write(present).await;
             }
-            if self.is_in_use() && self.written.last_run.unsynced_on == self.unsynced_on {
-                self.broker.storage.gate.set_sync_while_unused(false);
+            if self.written.last_run.unsynced_on == self.boot {
+                self.mark.note_written();
             }
         }
     }
@@ -291,10 +289,6 @@ impl IdentityWriterState {
             (present.is_last, present.has_cluster_state) = (false, None);
         }
         self.write(present).await;
-    }
-
-    fn is_in_use(&self) -> bool {
-        !self.syncs_while_unused || self.broker.storage.gate.is_in_use()
     }
 
     fn current_identity(&self) -> StoredIdentity {
@@ -330,7 +324,7 @@ impl IdentityWriterState {
                     .unjudged_before
                     .filter(|_| !replicas.has_judged_own_starts()),
                 is_running: true,
-                unsynced_on: self.unsynced_on.clone().filter(|_| self.is_in_use()),
+                unsynced_on: self.boot.clone().filter(|_| self.mark.is_wanted()),
                 has_replica,
                 disk_budget: self.cluster.context.blocks().budget().disk.map(|it| it as u64),
             },

@@ -321,9 +321,11 @@ impl Node {
         let scope = if config.session_copies > 1 { ReplicaScope::Sessions } else { ReplicaScope::Wills };
         let configuration = ConfigApplier::new(config.clone(), authentication, broker.clone());
         let downtime = cluster.transport.determine_downtime(scope == ReplicaScope::Sessions).await;
+        let mark = Arc::new(saver::UnsyncedMark::default());
         let directory = dir.clone().map(|(dir, errors)| PersistenceDirectory {
             dir,
             fsync: config.fsync,
+            mark: mark.clone(),
             errors,
             skipped: downtime.skipped,
             last_budget: start.identity.last_run.disk_budget,
@@ -426,7 +428,7 @@ impl Node {
             IdentityWriter::start(
                 dir,
                 start.identity,
-                (broker.clone(), cluster.clone()),
+                (mark, cluster.clone()),
                 errors,
                 &configuration.in_force().config,
             )

@@ -1,9 +1,10 @@
-//! A disk that hangs is a failing disk, and holds up no other node.
+//! A disk that hangs is a failing disk, and holds up no other node. Without a keeper, acknowledgements wait for a slow one.
 
 use rumormq::admin::Readiness;
+use rumormq::config::Fsync;
 
 use crate::isolation::isolated;
-use crate::laws::{leave_session, lost, notices, status};
+use crate::laws::{leave_session, lost, notices, status, stop};
 use crate::rules::lasting;
 use crate::script::{SOON, Script};
 use crate::world::{HostId, Millis};
@@ -93,5 +94,58 @@ fn bursts_of_slow_writes_are_no_failure_and_a_slower_disk_does_not_flap() {
         script.nodes.world.disk(1).slowness = 0;
         script.awaits("the disk works", 3 * SOON, |script| is_ready(script, 1));
         assert_eq!(script.nodes.metric(1, "data_dir_errors_total"), Some(1.0));
+    });
+}
+
+#[test]
+fn a_node_that_is_alone_acknowledges_after_the_sync_and_loses_nothing_in_a_power_cut() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |_| {});
+        leave_session(script, 1, "a", "t");
+        assert_waits_for_each_sync(script);
+        assert_eq!((lost(script, ""), notices(script)), (0, vec![]));
+    });
+}
+
+#[test]
+fn a_node_whose_keeper_is_gone_acknowledges_after_the_sync() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        leave_session(script, 1, "a", "t");
+        publish_for(script, &[1], 2000);
+        let reader = script.connect(1, lasting("a"));
+        assert_eq!(script.payloads(&reader).len(), 2);
+        script.nodes.world.kill(reader.host);
+        stop(script, 2);
+        script.nodes.world.run(SOON);
+        assert_waits_for_each_sync(script);
+        assert_eq!((lost(script, ""), notices(script)), (0, vec![]));
+    });
+}
+
+/// Publishes for the offline session `a` of node 1, while each sync takes 0.7 s. Cuts the power right after the last PUBACK.
+fn assert_waits_for_each_sync(script: &mut Script) {
+    let (publisher, sent) = (script.client(1, "p"), ["1", "2", "3", "4", "5"]);
+    script.nodes.world.disk(1).slowness = 700;
+    for payload in sent {
+        let began = script.nodes.world.now();
+        script.publish(&publisher, "t", payload, false);
+        assert!(script.nodes.world.now() - began >= 700, "message {payload} is acknowledged before its sync");
+    }
+    script.nodes.world.power_off(1);
+    script.nodes.world.disk(1).slowness = 0;
+    script.start(1);
+    let reader = script.connect(1, lasting("a"));
+    assert_eq!(script.payloads(&reader), sent);
+}
+
+#[test]
+fn an_explicit_interval_acknowledges_before_the_sync() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 1, |config| config.fsync = Fsync::Interval);
+        leave_session(script, 1, "a", "t");
+        publish_for(script, &[1], 2000);
+        script.nodes.world.disk(1).slowness = 700;
+        assert!(publish_for(script, &[1], 5000).1 < 700);
     });
 }

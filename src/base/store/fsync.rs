@@ -1,11 +1,14 @@
 /// When changes in the data directory reach the disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Fsync {
+    /// Before clients get an acknowledgement, unless a second node has the changes. Then every 50 ms. A crash of one
+    /// machine loses nothing that was acknowledged.
+    #[default]
+    Auto,
     /// Before clients are told of them. A crash of the process or the machine loses nothing that a client was told.
     Always,
     /// Every 50 ms. A crash of the process loses nothing that was acknowledged. A crash of the machine loses the changes
     /// since the last sync.
-    #[default]
     Interval,
     /// When the operating system writes them. A crash of the process loses nothing that was acknowledged. A crash of
     /// the machine may lose everything.
@@ -14,11 +17,12 @@ pub enum Fsync {
 
 impl Fsync {
     /// All values, in the order of the documentation.
-    pub const ALL: [Fsync; 3] = [Fsync::Always, Fsync::Interval, Fsync::Never];
+    pub const ALL: [Fsync; 4] = [Fsync::Auto, Fsync::Always, Fsync::Interval, Fsync::Never];
 
     /// Returns the value as operators write it.
     pub fn name(self) -> &'static str {
         match self {
+            Fsync::Auto => "auto",
             Fsync::Always => "always",
             Fsync::Interval => "interval",
             Fsync::Never => "never",

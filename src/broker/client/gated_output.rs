@@ -12,7 +12,6 @@ use super::unsaved_turn::UnsavedDeliveryBurst;
 use super::{Client, ClientState};
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::custody::open_turns::UnsavedDeliveryBatches;
-use crate::custody::saver::DiskDurabilityLevel;
 use crate::session::outbox::Outbox;
 
 /// The first byte of a CONNACK, and a whole PINGRESP.
@@ -31,15 +30,8 @@ pub struct DurabilityGate {
     disk_works: AtomicBool,
     /// Whether all output of persistent sessions waits until the disk has synced.
     for_sync: AtomicBool,
-    /// Whether batches are synced for now, because the file `identity` says that a power cut loses nothing. `is_in_use` is set
-    /// once a client has waited for a batch.
-    syncs_while_unused: AtomicBool,
-    is_in_use: AtomicBool,
     /// Whether output to clients waits until the keeper has the changes that caused it.
     for_replica: AtomicBool,
-    /// Whether the node has SQL rules. Their rows must survive, so output that waits for no keeper waits for a disk
-    /// sync instead.
-    for_rows: AtomicBool,
     /// The number of the last batch of changes that is safe: written, and on the keeper.
     safe: AtomicU64,
     /// Whether a save was requested. `wants_messages` says whether it has to include the new messages of sessions.
@@ -79,22 +71,6 @@ impl DurabilityGate {
         self.note_disk(true);
     }
 
-    /// Sets whether clients wait for a sync although `fsync` does not ask for that. A node does that until its file `identity`
-    /// says that it is in use. So the next start knows whether a power cut can have lost anything.
-    pub fn set_sync_while_unused(&self, syncs: bool) {
-        self.syncs_while_unused.store(syncs, Ordering::Release);
-    }
-
-    /// Notes that a client or a publisher waits for a batch. Returns `true` the first time.
-    pub fn note_in_use(&self) -> bool {
-        !self.is_in_use.swap(true, Ordering::AcqRel)
-    }
-
-    /// Returns whether a client or a publisher has waited for a batch since the start.
-    pub fn is_in_use(&self) -> bool {
-        self.is_in_use.load(Ordering::Acquire)
-    }
-
     /// Notes whether the disk works.
     pub fn note_disk(&self, works: bool) {
         self.disk_works.store(works, Ordering::Release);
@@ -105,19 +81,9 @@ impl DurabilityGate {
         self.for_replica.store(waits, Ordering::Release);
     }
 
-    /// Sets whether output waits for a disk sync while there is no keeper, which protects the rows of SQL rules.
-    pub fn set_sync_for_rule_rows(&self, syncs: bool) {
-        self.for_rows.store(syncs, Ordering::Relaxed);
-    }
-
-    /// Returns how durable a batch of changes has to be before clients are told of them.
-    pub fn required_durability(&self) -> DiskDurabilityLevel {
-        let is_unused = self.syncs_while_unused.load(Ordering::Acquire) && self.disk_works();
-        match (self.waits_for_disk() || is_unused, self.for_rows.load(Ordering::Relaxed)) {
-            (true, _) => DiskDurabilityLevel::Synced,
-            (false, true) => DiskDurabilityLevel::SyncedOrReplicated,
-            (false, false) => DiskDurabilityLevel::Written,
-        }
+    /// Returns whether output is held back until the keeper has the changes that caused it.
+    pub fn waits_for_replica(&self) -> bool {
+        self.for_replica.load(Ordering::Acquire)
     }
 
     /// Returns whether all output of persistent sessions waits for a sync when the disk works.
@@ -135,7 +101,7 @@ impl DurabilityGate {
     /// Returns whether output is held back at all: there is a working disk, or a keeper and no need for a sync.
     #[inline]
     pub fn is_on(&self) -> bool {
-        self.disk_works() || self.for_replica.load(Ordering::Acquire) && !self.waits_for_disk()
+        self.disk_works() || self.waits_for_replica() && !self.waits_for_disk()
     }
 
     /// Records that all batches up to this number are safe: written, and on the keeper.

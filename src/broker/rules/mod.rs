@@ -81,7 +81,6 @@ impl RuleRunner {
     /// the properties of each publish.
     pub fn replace_rules(&self, rules: impl IntoIterator<Item = RuleConfig>, keeping: &[&str]) {
         let set = Arc::new(SqlRuleSet::new(rules, keeping, &self.set()));
-        self.storage.gate.set_sync_for_rule_rows(!set.all().is_empty());
         let heard = RuleEvent::NAMED.into_iter().filter(|event| !set.of_event(*event).is_empty());
         self.events.store(heard.map(|event| 1 << event as u8).sum(), Ordering::Relaxed);
         *self.set.write() = set.clone();

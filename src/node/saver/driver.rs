@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot};
 
 use super::disk::{DiskJobResult, DiskWriter};
-use super::{KEEPER_SEARCH_EVERY, PersistenceRequest};
+use super::{KEEPER_SEARCH_EVERY, PersistenceRequest, UnsyncedMark};
 use crate::broker::{
     AfterSaveActions, Broker, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters,
     append_body_blocks_for_keeper, as_delivery_progress, encode_changes_for_keeper,
@@ -18,7 +18,7 @@ use crate::cluster::replicas::{OwnKeeperState, ReplicaAnswer, ReplicaScope, Repl
 use crate::cluster::{Cluster, wakeups};
 use crate::custody::saver::{
     BatchChangesForKeeper, DeferredChanges, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState,
-    SaveTracker,
+    SaveProgress, SaveTracker, SyncPolicy,
 };
 use crate::machine::clock::InstantWallConverter;
 use crate::machine::{clock, spawn};
@@ -36,6 +36,8 @@ const WALL_CLOCK_JUMP_TOLERANCE: Duration = Duration::from_secs(30);
 pub(super) struct PersistenceDriver {
     saver: SaveTracker,
     disk: Option<DiskWriter>,
+    /// When acknowledgements wait for a sync of that disk.
+    sync: Option<(SyncPolicy, Arc<UnsyncedMark>)>,
     /// The replica on the keeper, with the older state that it has still to get.
     replica: Option<(ReplicaTarget, ReplicaFullSync)>,
     deferred: DeferredChanges,
@@ -69,6 +71,7 @@ impl PersistenceDriver {
     /// Creates the driver of a state whose times are by these `clocks`.
     pub fn new(
         disk: Option<DiskWriter>,
+        sync: Option<(SyncPolicy, Arc<UnsyncedMark>)>,
         scope: ReplicaScope,
         clocks: InstantWallConverter,
         broker: Arc<Broker>,
@@ -77,6 +80,7 @@ impl PersistenceDriver {
         let mut driver = PersistenceDriver {
             saver: SaveTracker::new(disk.is_some()),
             disk,
+            sync,
             replica: None,
             deferred: DeferredChanges::default(),
             scope,
@@ -157,7 +161,9 @@ impl PersistenceDriver {
         }
         let gate = &self.broker.storage.gate;
         let turns_due = gate.poll_unsaved_bursts(self.keeper_round_trip, now);
-        self.saver.promise = gate.required_durability();
+        if let Some((policy, mark)) = &self.sync {
+            self.saver.promise = policy.level(gate.disk_works() && !mark.is_written());
+        }
         let is_tick = now >= self.tick_at;
         if is_tick {
             if self.is_asleep && self.broker.storage.unsaved() > 0 && !self.activity.is_active() {
@@ -181,7 +187,13 @@ impl PersistenceDriver {
         while let Some((job, disk)) = self.saver.poll_disk(now).zip(self.disk.as_mut()) {
             disk.start(job);
         }
-        self.release_batch_waiters();
+        let progress = self.saver.poll_progress();
+        self.release_batch_waiters(progress);
+        if let Some((policy, mark)) = &mut self.sync
+            && mark.set_wanted(policy.poll_wants_mark(self.broker.storage.gate.waits_for_replica(), progress))
+        {
+            self.cluster.transport.note_identity_file_outdated();
+        }
         if self.is_asleep && (self.activity.is_active() || self.has_work()) {
             (self.tick_at, self.is_asleep) = (self.tick_at.min(self.next_tick(now)), false);
         }
@@ -264,8 +276,8 @@ impl PersistenceDriver {
         let CollectedSaveBatch { number, origins, waiting, stored, mut passed_on, is_passing, blocks } =
             saving;
         let is_in_use = waiting.has_any() || origins.has_any() || self.cluster.context.has_had_publishes();
-        if is_in_use && self.broker.storage.gate.note_in_use() {
-            self.cluster.transport.note_identity_file_outdated();
+        if let Some((policy, _)) = self.sync.as_mut().filter(|_| is_in_use) {
+            policy.handle_use();
         }
         let for_keeper = self.replica.as_ref().map(|(_, full_sync)| {
             let has_sessions = self.scope == ReplicaScope::Sessions;
@@ -322,8 +334,8 @@ impl PersistenceDriver {
     }
 
     /// Tells those that have waited for batches.
-    fn release_batch_waiters(&mut self) {
-        let (progress, storage) = (self.saver.poll_progress(), &self.broker.storage);
+    fn release_batch_waiters(&mut self, progress: SaveProgress) {
+        let storage = &self.broker.storage;
         storage.gate.note_batch_durable(progress.safe);
         if let Some(origins) = self.origins.take_through(progress.written) {
             storage.release_waiting(origins);

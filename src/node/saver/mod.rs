@@ -4,6 +4,7 @@
 
 mod disk;
 mod driver;
+mod unsynced_mark;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -20,10 +21,12 @@ use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::replicas::ReplicaScope;
 use crate::custody::ProgressDeadline;
+use crate::custody::saver::SyncPolicy;
 use crate::machine::{clock, spawn};
 use crate::store::{DataDir, Fsync, FsyncMode, StateFile, StoreError};
 use disk::DiskWriter;
 use driver::PersistenceDriver;
+pub(super) use unsynced_mark::UnsyncedMark;
 
 /// The time between two searches for a node that can have the replica.
 const KEEPER_SEARCH_EVERY: Duration = Duration::from_millis(20);
@@ -36,6 +39,8 @@ pub(super) struct PersistenceDirectory {
     pub dir: Arc<DataDir>,
     /// When a write reaches the disk.
     pub fsync: Fsync,
+    /// Whether the file `identity` allows acknowledgements before a sync.
+    pub mark: Arc<UnsyncedMark>,
     /// The counter of failed writes.
     pub errors: IntCounter,
     /// The downtime by which nothing in it ages.
@@ -72,7 +77,7 @@ impl PersistenceHandle {
         cluster: Arc<Cluster>,
         configuration: Arc<ConfigApplier>,
     ) -> Result<PersistenceHandle, StoreError> {
-        let fsync = directory.as_ref().map(|directory| directory.fsync);
+        let sync = directory.as_ref().map(|it| (SyncPolicy::new(it.fsync), it.mark.clone()));
         let stored_at = clock::with_earlier_cluster_time(
             directory.as_ref().map_or(Duration::ZERO, |it| it.skipped),
             clock::InstantWallConverter::read,
@@ -82,21 +87,22 @@ impl PersistenceHandle {
                 if StateFile::exists(&directory.dir) {
                     cluster.replicas.note_restored();
                 }
-                Some(load(directory, budget, broker.clone(), configuration).await?)
+                let is_always = directory.fsync == Fsync::Always;
+                let disk = load(directory, budget, broker.clone(), configuration).await?;
+                if is_always {
+                    broker.storage.gate.require_disk_sync();
+                }
+                Some(disk)
             }
             None => {
                 broker.context.blocks.set_budget(BacklogBudget { disk: None, ..budget });
                 None
             }
         };
-        if fsync == Some(Fsync::Always) {
-            broker.storage.gate.require_disk_sync();
-        }
-        broker.storage.gate.set_sync_while_unused(fsync == Some(Fsync::Interval));
         let (requests, asked) = mpsc::unbounded_channel();
         Ok(PersistenceHandle {
             requests,
-            task: spawn(PersistenceDriver::new(disk, scope, stored_at, broker, cluster).run(asked)),
+            task: spawn(PersistenceDriver::new(disk, sync, scope, stored_at, broker, cluster).run(asked)),
         })
     }
 
@@ -153,7 +159,7 @@ async fn load(
     broker: Arc<Broker>,
     configuration: Arc<ConfigApplier>,
 ) -> Result<DiskWriter, StoreError> {
-    let PersistenceDirectory { dir, fsync, errors, skipped, last_budget } = directory;
+    let PersistenceDirectory { dir, fsync, errors, skipped, last_budget, .. } = directory;
     let sync = if fsync == Fsync::Never { FsyncMode::No } else { FsyncMode::Yes };
     let to = broker.clone();
     let state = blocking(move || {

@@ -6,7 +6,7 @@
 //! | a batch is | when | and then |
 //! |---|---|---|
 //! | written | the kernel has it, so the end of the process does not lose it | other nodes get their acknowledgements |
-//! | safe | it is written, and the keeper has it if clients wait for that | clients get the output that follows from it |
+//! | safe | it is written, and the keeper has it or it is synced, as [`SyncPolicy`] demands | clients get the output that follows from it |
 //! | stored | it is safe and synced | other nodes may forget what they have sent for it |
 //!
 //! Each stage is reached in the order of the batches, so one number says how far it is.
@@ -15,6 +15,7 @@ mod deferral;
 mod disk_queue;
 mod pending;
 mod replica_window;
+mod sync_policy;
 #[cfg(test)]
 mod tests;
 
@@ -26,6 +27,7 @@ pub use pending::PendingByBatch;
 pub use replica_window::{
     BatchChangesForKeeper, KeeperPathState, ReplicaPiece, ReplicaSendWindow, ReplicaSyncState,
 };
+pub use sync_policy::SyncPolicy;
 
 /// Tracks how far a node's batches of changes are written, replicated and synced.
 #[derive(Debug)]
