@@ -548,6 +548,7 @@ impl ClientConnection {
         let source = PublishSource::Connection {
             client: &self.client,
             publisher,
+            is_relay: self.is_bridge || self.keeps_order,
             written: written
                 .map_or_else(|| without_mountpoint(topic.as_str(), self.mounted.as_deref()), Topic::as_str),
             authorizer: &mut self.authorizer,
@@ -578,7 +579,10 @@ impl ClientConnection {
                 (reason, reason == ReasonCode::PayloadFormatInvalid && publisher.is_none())
             }
             PublishRejection::Forbidden => (ReasonCode::NotAuthorized, true),
-            PublishRejection::Refused(_) | PublishRejection::DiskFull | PublishRejection::ForwardFull => {
+            PublishRejection::Refused(_)
+            | PublishRejection::DiskFull
+            | PublishRejection::ForwardFull
+            | PublishRejection::RetainedFull => {
                 let reason = ReasonCode::QuotaExceeded;
                 // A client of 3.1.1 is disconnected: the only answer to its publish is an acknowledgement, which would
                 // promise delivery [MQTT-3.3.5-2 of 3.1.1]. It may send the publish again with the same identifier.

@@ -22,7 +22,7 @@ use crate::broker::delivery::Deliverer;
 use crate::broker::handover::{SessionInstaller, SessionSnapshotSource};
 use crate::broker::persistence::{SavedMessage, decode_pair_or_default, write};
 use crate::broker::record::{SessionRecordSnapshot, SessionSnapshot, SessionSnapshotHeader};
-use crate::broker::retained::{RetainedMessages, value};
+use crate::broker::retained::{RetainedFull, RetainedMessages, WhenRetainedFull, value};
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
 use crate::cluster::RetainedWriteOrder;
@@ -313,12 +313,12 @@ impl BackupImporter {
         }
         let expires_at = ends_ms.map(|ends_ms| clocks.to_future_instant(ends_ms));
         let retained = value::with_decoded_retained(&entry, expires_at, |message| {
-            self.retained.retain(message, None, RetainedWriteOrder::Now, clocks.now)
+            self.retained.retain(message, None, RetainedWriteOrder::Now, WhenRetainedFull::Refuse, clocks.now)
         });
         match retained {
             None => Err(RestoreSkipReason::Malformed),
-            Some(None) => Err(RestoreSkipReason::RetainedFull),
-            Some(Some(_)) => Ok(true),
+            Some(Err(RetainedFull)) => Err(RestoreSkipReason::RetainedFull),
+            Some(Ok(_)) => Ok(true),
         }
     }
 }

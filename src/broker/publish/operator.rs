@@ -57,15 +57,16 @@ pub enum Unpublished {
         "there are as many delayed messages as the limits allow (max_delayed_messages, max_delayed_bytes)"
     )]
     DelayedFull,
-    /// The node cannot keep the message for its receivers: its disk fails, or a node with a subscriber cannot be reached
-    /// and its buffer is full. The metric `messages_dropped_total` counts it as `disk_full` or `forward_full`.
+    /// The node cannot keep the message: its disk fails, a node with a subscriber cannot be reached and its buffer is
+    /// full, or no further retained message fits. The metric `messages_dropped_total` counts it as `disk_full`,
+    /// `forward_full` or `retained_full`.
     #[error(
-        "the node cannot keep it: its disk fails, or its buffer for a node that cannot be reached is full"
+        "the node cannot keep it: its disk fails, or it has no room for retained messages or for a node that cannot be reached"
     )]
     ForwardFull,
 }
 
-/// Like [`Unpublished`], but distinguishes the two causes of [`Unpublished::ForwardFull`]. `Unpublished` is released
+/// Like [`Unpublished`], but distinguishes the causes of [`Unpublished::ForwardFull`]. `Unpublished` is released
 /// API that programs match exhaustively, so it cannot get another variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DetailedPublishError {
@@ -80,6 +81,9 @@ pub enum DetailedPublishError {
         "a node that wants it cannot be reached, and its buffer here is full (forward_overflow = \"refuse\")"
     )]
     ForwardFull,
+    /// The message is to be retained, and does not fit.
+    #[error("there is no room to retain it (max_retained_messages, max_retained_bytes)")]
+    RetainedFull,
 }
 
 impl From<DetailedPublishError> for Unpublished {
@@ -196,6 +200,7 @@ impl PublishPipeline {
         result.ok_or(Unpublished::Topic)?.map_err(|rejection| match rejection {
             PublishRejection::DiskFull => DetailedPublishError::DiskFull,
             PublishRejection::ForwardFull => DetailedPublishError::ForwardFull,
+            PublishRejection::RetainedFull => DetailedPublishError::RetainedFull,
             PublishRejection::Refused(ReasonCode::NotAuthorized) => Unpublished::SystemTopic.into(),
             PublishRejection::Refused(ReasonCode::PayloadFormatInvalid) => Unpublished::PayloadFormat.into(),
             PublishRejection::Refused(ReasonCode::QuotaExceeded) => Unpublished::DelayedFull.into(),

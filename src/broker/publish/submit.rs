@@ -16,6 +16,7 @@ use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delayed::DelayedEntry;
 use crate::broker::naming::RewriteCache;
 use crate::broker::record::{PendingWill, SessionRecord};
+use crate::broker::retained::{RetainedFull, WhenRetainedFull};
 use crate::cluster::RetainedWriteOrder;
 use crate::codec::packet::{QoS, ReasonCode};
 use crate::custody::NodePhase;
@@ -37,6 +38,8 @@ pub(crate) enum PublishSource<'a> {
     Connection {
         client: &'a Arc<Client>,
         publisher: Option<&'a PublisherAwaitingAck<'a>>,
+        /// Whether the client passes on messages that another broker has acknowledged.
+        is_relay: bool,
         /// The topic as the client has written it.
         written: &'a str,
         authorizer: &'a mut Authorizer,
@@ -76,6 +79,8 @@ pub(crate) enum PublishRejection {
     DiskFull,
     /// A node with a subscriber cannot be reached, and its buffer is full.
     ForwardFull,
+    /// The message is to be retained, and does not fit.
+    RetainedFull,
 }
 
 impl PublishRejection {
@@ -86,6 +91,7 @@ impl PublishRejection {
             PublishRejection::Refused(ReasonCode::QuotaExceeded)
                 | PublishRejection::DiskFull
                 | PublishRejection::ForwardFull
+                | PublishRejection::RetainedFull
         )
     }
 }
@@ -164,7 +170,14 @@ impl PublishPipeline {
                 return Ok(false);
             }
             [_, forwards] = self.retained.publishes();
-            retained = self.retained.retain(&message, from, at, batch.now);
+            // A relay would repeat a refused message for ever, and hold up all its later ones.
+            let when_full = match source {
+                PublishSource::Connection { is_relay: true, .. } => WhenRetainedFull::Deliver,
+                _ if publisher.is_some() => WhenRetainedFull::Refuse,
+                _ => WhenRetainedFull::Deliver,
+            };
+            let written = self.retained.retain(&message, from, at, when_full, batch.now);
+            retained = written.map_err(|RetainedFull| PublishRejection::RetainedFull)?;
         }
         // The match follows the change of the retained message. So a client that subscribes meanwhile gets the message
         // as a retained or as a live one.

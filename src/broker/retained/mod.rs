@@ -33,6 +33,7 @@ use crate::router::{self, RetainedSlot, RetainedTrie};
 use crate::topic::{Topic, TopicFilter};
 use ahead::RetainedAwaitingReplication;
 pub use lapses::{LapseId, MissedRetainedUpdate, MissedRetainedUpdates, RETAINED_FORWARD_TIMEOUT};
+pub(crate) use update::{RetainedFull, WhenRetainedFull};
 use value::RetainedMetadata;
 pub use value::summary;
 
@@ -105,15 +106,21 @@ impl RetainedMessages {
     }
 
     /// Returns whether the limits allow a retained message of `value_len` bytes in place of the topic's present one.
-    fn has_room(&self, topic: Topic<'_>, value_len: usize, limits: &Limits) -> bool {
-        if topic.levels().count() > limits.max_filter_levels {
-            return false;
+    /// A message that replaces another may exceed `max_retained_bytes` by `reserve`, and always fits if it is no larger.
+    fn has_room(&self, topic: Topic<'_>, value_len: usize, limits: &Limits, reserve: usize) -> bool {
+        let (kept, needed) = (self.kept.read(), memory(topic.as_str().as_bytes(), value_len));
+        match kept.topics.message(topic).filter(|held| !held.expired) {
+            Some(former) => {
+                let freed = retained_memory_bytes(&former.entry);
+                needed <= freed
+                    || kept.bytes - freed + needed <= limits.max_retained_bytes.saturating_add(reserve)
+            }
+            None => {
+                topic.levels().count() <= limits.max_filter_levels
+                    && kept.visible < limits.max_retained_messages
+                    && kept.bytes + needed <= limits.max_retained_bytes
+            }
         }
-        let kept = self.kept.read();
-        let former = kept.topics.message(topic).filter(|held| !held.expired);
-        let (messages, bytes) = former.map_or((0, 0), |held| (1, retained_memory_bytes(&held.entry)));
-        kept.visible - messages < limits.max_retained_messages
-            && kept.bytes - bytes + memory(topic.as_str().as_bytes(), value_len) <= limits.max_retained_bytes
     }
 
     /// Returns whether the topic has a message.

@@ -149,16 +149,16 @@ fn room_is_for_the_messages_that_are_shown() {
     let (store, now) = (store(), Instant::now());
     let topic = |name| Topic::new(name).expect("a topic name");
     let limits = Limits { max_retained_messages: 1, max_retained_bytes: 2000, ..Limits::default() };
-    assert!(store.has_room(topic("a"), 10, &limits) && !store.has_room(topic("a"), 2000, &limits));
+    assert!(store.has_room(topic("a"), 10, &limits, 0) && !store.has_room(topic("a"), 2000, &limits, 0));
     learn(&store, &entry("a", &[b'x'; 1000], Some(1), 0), now);
-    assert!(store.has_room(topic("a"), 1500, &limits), "in place of the former");
-    assert!(!store.has_room(topic("b"), 10, &limits));
+    assert!(store.has_room(topic("a"), 1500, &limits, 0), "in place of the former");
+    assert!(!store.has_room(topic("b"), 10, &limits, 0));
     store.sweep(now + Duration::from_secs(1));
-    assert!(store.has_room(topic("b"), 1500, &limits), "that one is over");
+    assert!(store.has_room(topic("b"), 1500, &limits, 0), "that one is over");
     let (limits, deep) = (Limits::default(), "/".repeat(128));
-    assert!(!store.has_room(topic(&deep), 1, &limits) && store.has_room(topic(&deep[1..]), 1, &limits));
+    assert!(!store.has_room(topic(&deep), 1, &limits, 0) && store.has_room(topic(&deep[1..]), 1, &limits, 0));
     let limits = Limits { max_retained_bytes: 10_000, ..limits };
-    assert!(!store.has_room(topic(&deep[1..]), 1, &limits), "levels take memory");
+    assert!(!store.has_room(topic(&deep[1..]), 1, &limits, 0), "levels take memory");
 }
 
 #[test]

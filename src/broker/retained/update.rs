@@ -12,6 +12,23 @@ use crate::cluster::{RetainedWrite, RetainedWriteOrder};
 use crate::message::ApplicationMessage;
 use crate::topic::Topic;
 
+/// The part of `max_retained_bytes` by which messages that cannot be refused may exceed it: an eighth.
+const RETAINED_RESERVE_DIVISOR: usize = 8;
+
+/// What happens to a retained message that does not fit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WhenRetainedFull {
+    /// Its publisher is told, and nothing changes.
+    Refuse,
+    /// Nobody can be told, as with a will. The message may use the reserve, so that "offline" still replaces "online".
+    /// Beyond that it is only delivered, and its topic has no retained message any more [MQTT-3.3.1-7 of 3.1.1].
+    Deliver,
+}
+
+/// The error for a retained message that is refused for lack of room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct RetainedFull;
+
 impl RetainedMessages {
     /// Stores the message as the retained one of its topic, or clears the topic if the payload is empty
     /// [MQTT-3.3.1-5, MQTT-3.3.1-6]. `from` is the publisher, and `at` chooses the timestamp that orders the message
@@ -22,13 +39,19 @@ impl RetainedMessages {
         application: &ApplicationMessage<'_>,
         from: Option<&Client>,
         at: RetainedWriteOrder,
+        when_full: WhenRetainedFull,
         now: Instant,
-    ) -> Option<RetainedWrite> {
+    ) -> Result<Option<RetainedWrite>, RetainedFull> {
         let topic = application.topic;
         let value =
             (!application.payload.is_empty()).then(|| value::encode_retained_message(application, now));
         let fits = value.as_ref().is_none_or(|value| {
-            let has_room = || self.has_room(topic, value.len(), &self.context.limits());
+            let limits = self.context.limits();
+            let reserve = match when_full {
+                WhenRetainedFull::Refuse => 0,
+                WhenRetainedFull::Deliver => limits.max_retained_bytes / RETAINED_RESERVE_DIVISOR,
+            };
+            let has_room = || self.has_room(topic, value.len(), &limits, reserve);
             has_room() || {
                 // Remove expired messages, which may make room.
                 self.tidy(now);
@@ -36,7 +59,6 @@ impl RetainedMessages {
             }
         });
         if !fits {
-            // Only retaining fails: current subscribers still get the message.
             self.context.metrics.messages_dropped.with_label_values(&["retained_full"]).inc();
             tracing::warn!(
                 client = from.map(Client::id),
@@ -44,12 +66,13 @@ impl RetainedMessages {
                 "a message is not retained, for there is no room: raise max_retained_messages or max_retained_bytes, or \
                  forbid its publisher to retain messages"
             );
+            if when_full == WhenRetainedFull::Refuse {
+                return Err(RetainedFull);
+            }
             if !self.contains(topic) {
-                return None;
+                return Ok(None);
             }
         }
-        // If there is no room, the topic has no retained message from now on, because its earlier message is not the
-        // last one any more.
         let value = value.as_deref().filter(|_| fits);
         let Some(cluster) = self.context.cluster() else {
             self.show(
@@ -57,7 +80,7 @@ impl RetainedMessages {
                 RetainedSource::Published,
                 HybridTime { now, stamp_ms: 0 },
             );
-            return None;
+            return Ok(None);
         };
         // A message that expires needs the current time as its timestamp, because its lifetime counts from that.
         let at = match at {
@@ -69,7 +92,7 @@ impl RetainedMessages {
         };
         let retained = cluster.sets.retain_at(topic.as_str(), value, self.stamp(topic), at, now);
         self.publishes[0].fetch_add(1, Ordering::AcqRel);
-        retained
+        Ok(retained)
     }
 
     /// Makes a forwarded message visible as retained, without waiting for the replicated set. Its origin has retained

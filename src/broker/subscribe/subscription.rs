@@ -482,7 +482,9 @@ mod tests {
             properties: &set,
             expires_at: None,
         };
-        broker.retained.retain(&application, None, crate::cluster::RetainedWriteOrder::Now, now);
+        let (at, when_full) =
+            (crate::cluster::RetainedWriteOrder::Now, crate::broker::retained::WhenRetainedFull::Refuse);
+        broker.retained.retain(&application, None, at, when_full, now).expect("it fits");
         let broker = Arc::new(broker);
         let ClientConnection { client, epoch, .. } = connect(&broker, None);
         let options = SubscriptionOptions {

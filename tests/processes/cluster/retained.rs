@@ -375,7 +375,9 @@ fn the_limits_are_of_the_whole_set() {
     retain(&n1, "1", "x");
     retain(&n2, "2", "x");
     retain(&n1, "3", "x");
-    retain(&n2, "4", "x");
+    let mut publisher = connect(&n2, "p");
+    publisher.sends(Packet::Publish(retained(Q1, "4", "x")));
+    publisher.gets("PUBACK 1 0x97");
     retain(&n2, "1", "y");
     for node in [&n1, &n2] {
         assert_eq!(found(node, "#"), messages(&[("1", "y"), ("2", "x"), ("3", "x")]), "{}", node.name());

@@ -2,14 +2,23 @@
 
 use std::sync::Arc;
 
-use rumormq::broker::Limits;
-use rumormq::codec::packet::{Packet, PropertySet, Publish, RetainHandling, SubscriptionOptions};
+use rumormq::broker::{BRIDGE_KEEP_ORDER_PROPERTY, Limits};
+use rumormq::codec::packet::{
+    Connect, Packet, Properties, PropertySet, Publish, RetainHandling, SubscriptionOptions, Will,
+};
 use rumormq::session::SessionLimits;
-use support::client::{Q0, Q1, Q2, ack, lasting, options, publish, subscribe, subscribe_as};
+use rumormq::topic::Topic;
+use support::client::{Client, Q0, Q1, Q2, ack, connect, lasting, options, publish, subscribe, subscribe_as};
 use support::node::Node;
 
 fn retained<'a>(topic: &'a str, payload: &'a str) -> Publish<'a> {
     Publish { retain: true, ..publish(1, Q1, topic, payload) }
+}
+
+#[track_caller]
+fn is_refused(publisher: &mut Client, publish: Publish<'_>) {
+    publisher.sends(Packet::Publish(publish));
+    publisher.gets("PUBACK 1 0x97");
 }
 
 fn dropped(node: &Node) -> u64 {
@@ -145,9 +154,8 @@ fn the_store_is_bounded_by_messages() {
     publisher.publishes(retained("b", "1"));
     let mut live = node.connect("live");
     live.subscribes(&[("c", options(Q0))], "0x00");
-    publisher.sends(Packet::Publish(retained("c", "1")));
-    publisher.gets("PUBACK 1");
-    live.gets("PUBLISH q0 c 1");
+    is_refused(&mut publisher, retained("c", "1"));
+    live.waits();
     assert_eq!(dropped(&node), 1);
     publisher.publishes(retained("a", "2"));
     publisher.publishes(retained("b", ""));
@@ -163,7 +171,7 @@ fn the_store_is_bounded_by_bytes() {
     let large = "x".repeat(6000);
     let mut publisher = node.connect("p");
     publisher.publishes(retained("a", &large));
-    publisher.publishes(retained("b", &large));
+    is_refused(&mut publisher, retained("b", &large));
     assert_eq!((node.broker.census.take().retained_messages, dropped(&node)), (1, 1));
     publisher.publishes(retained("a", &large));
     publisher.publishes(retained("a", ""));
@@ -171,17 +179,59 @@ fn the_store_is_bounded_by_bytes() {
     assert_eq!((node.broker.census.take().retained_messages, dropped(&node)), (1, 1));
 }
 
-/// The old message is not the last one of its topic any more.
 #[test]
-fn a_retained_message_that_does_not_fit_clears_the_earlier_one() {
+fn a_larger_value_that_does_not_fit_is_refused_and_the_old_one_stays() {
+    let node = Node::with(Limits { max_retained_bytes: 2000, ..Limits::default() });
+    let (mut publisher, large) = (node.connect("p"), "x".repeat(2000));
+    publisher.publishes(retained("a", "old"));
+    is_refused(&mut publisher, retained("a", &large));
+    let mut old = node.connect_v311("old");
+    old.sends(Packet::Publish(retained("a", &large)));
+    old.is_closed();
+    let mut client = node.connect("c");
+    client.subscribes(&[("a", options(Q0))], "0x00");
+    client.gets("PUBLISH q0 a old retain");
+}
+
+/// [MQTT-3.3.1-7 of 3.1.1]: the old message is not the last one of its topic any more.
+#[test]
+fn a_message_with_qos_0_that_does_not_fit_clears_the_earlier_one() {
     let node = Node::with(Limits { max_retained_bytes: 2000, ..Limits::default() });
     let mut publisher = node.connect("p");
     publisher.publishes(retained("a", "old"));
-    publisher.publishes(retained("a", &"x".repeat(2000)));
-    assert_eq!(node.broker.census.take().retained_messages, 0);
+    publisher.sends(Packet::Publish(Publish { retain: true, ..publish(1, Q0, "a", &"x".repeat(2000)) }));
+    publisher.waits();
+    assert_eq!((node.broker.census.take().retained_messages, dropped(&node)), (0, 1));
+}
+
+#[test]
+fn a_will_replaces_its_shorter_birth_in_a_full_store() {
+    let node = Node::with(Limits { max_retained_bytes: 400, ..Limits::default() });
+    let topic = Topic::new("a").expect("a topic");
+    let will = Will { topic, payload: &[b'0'; 60], qos: Q1, retain: true, properties: Properties::NONE };
+    let mut device = node.connect_with(Connect { will: Some(will), ..connect("device") });
+    device.publishes(retained("a", "online"));
+    is_refused(&mut device, retained("a", &"0".repeat(60)));
+    device.disappears();
+    node.awaits("the will is retained", || node.broker.retained.bytes() > 400);
     let mut client = node.connect("c");
     client.subscribes(&[("a", options(Q0))], "0x00");
-    client.waits();
+    client.gets("PUBLISH q0 a [60 bytes] retain");
+    // The store is beyond its limit now, and a value that is no larger still fits.
+    client.publishes(retained("a", &"1".repeat(60)));
+}
+
+#[test]
+fn a_retained_message_that_does_not_fit_holds_up_no_bridge() {
+    let node = Node::with(Limits { max_retained_messages: 1, ..Limits::default() });
+    let set = PropertySet { user_properties: vec![BRIDGE_KEEP_ORDER_PROPERTY], ..PropertySet::EMPTY };
+    let mut bridge = node.connect_with(Connect { properties: set.into(), ..connect("bridge") });
+    let mut live = node.connect("live");
+    live.subscribes(&[("b", options(Q0))], "0x00");
+    bridge.publishes(retained("a", "1"));
+    bridge.publishes(retained("b", "1"));
+    live.gets("PUBLISH q0 b 1");
+    assert_eq!(dropped(&node), 1);
 }
 
 /// Each level of a topic takes memory, even a short one.
@@ -192,9 +242,9 @@ fn topics_that_are_too_deep_are_not_retained() {
     client.subscribes(&[("#", options(Q0))], "0x00");
     let mut publisher = node.connect("p");
     publisher.publishes(retained("a/b/c", "x"));
-    publisher.publishes(retained("a/b/c/d", "x"));
+    is_refused(&mut publisher, retained("a/b/c/d", "x"));
     client.gets("PUBLISH q0 a/b/c x");
-    client.gets("PUBLISH q0 a/b/c/d x");
+    client.waits();
     assert_eq!((node.broker.census.take().retained_messages, dropped(&node)), (1, 1));
 }
 
@@ -310,7 +360,7 @@ fn expired_retained_messages_make_room() {
     let mut publisher = node.connect("p");
     publisher.publishes(Publish { properties: set.into(), ..retained("a", "x") });
     publisher.publishes(retained("b", "x"));
-    publisher.publishes(retained("c", "x"));
+    is_refused(&mut publisher, retained("c", "x"));
     assert_eq!(dropped(&node), 1);
     let mut client = node.connect("c");
     client.subscribes(&[("#", options(Q0))], "0x00");
