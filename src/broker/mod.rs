@@ -125,7 +125,7 @@ pub use rules::StoredRow;
 pub use sessions::Sessions;
 pub use settings::{
     AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig,
-    QueueFilterAndLimits, RateLimits, ResponseTopic, ServerReference,
+    QueueFilterAndLimits, RateLimits, ResponseTopic, ServerReference, is_too_large_for_links,
 };
 pub use shared::ShareGroups;
 use subscribe::SubscriptionManager;

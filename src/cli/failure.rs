@@ -50,6 +50,12 @@ pub(super) enum CommandFailure {
 }
 
 impl CommandFailure {
+    /// Fails with one line for each part of its work that a command has left undone.
+    pub(super) fn if_incomplete(missing: impl IntoIterator<Item = String>) -> Result<(), CommandFailure> {
+        let lines = Vec::from_iter(missing);
+        if lines.is_empty() { Ok(()) } else { Err(CommandFailure::Answer(lines.join("\n"))) }
+    }
+
     /// Returns 2 if the operator must change something, and 1 if trying again may help. `status --check` has further codes.
     pub(super) fn exit_code(&self) -> ExitCode {
         let usage = match self {

@@ -175,12 +175,15 @@ fn restore_counting(
         }
     }
     for RetainedBackup { topic, message } in &page.retained {
-        match broker.imports.restore_retained_backup(topic, &message.0)? {
-            true => restored.retained += 1,
-            false => restored.retained_kept += 1,
+        match broker.imports.restore_retained_backup(topic, &message.0) {
+            Ok(true) => restored.retained += 1,
+            Ok(false) => restored.retained_kept += 1,
+            Err(RestoreSkipReason::TooLarge) => note_too_large(topic, restored),
+            Err(error) => return Err(error.into()),
         }
     }
     let messages = RestoredMessages::read(page.messages.iter().map(|message| &message.0[..]))?;
+    messages.too_large.iter().for_each(|topic| note_too_large(topic, restored));
     for SessionBackup { client, session } in &page.sessions {
         if client.is_empty() {
             broker.imports.import_session_part(&session.0, &messages)?;
@@ -193,4 +196,9 @@ fn restore_counting(
         }
     }
     Ok(())
+}
+
+fn note_too_large(topic: &str, restored: &mut RestoredView) {
+    tracing::warn!(topic, "a message is not imported, because it is larger than 15 MiB: publish it in parts");
+    restored.too_large += 1;
 }

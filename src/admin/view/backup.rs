@@ -138,6 +138,9 @@ pub struct RestoredView {
     /// Users and bans that exist already, or have ended.
     #[serde(default)]
     pub access_kept: usize,
+    /// Messages that are left out, because they are larger than any packet. The node's log has their topics.
+    #[serde(default)]
+    pub too_large: usize,
 }
 
 /// The answer to `POST /api/v1/restore`.

@@ -24,6 +24,7 @@ use crate::broker::persistence::{SavedMessage, decode_pair_or_default, write};
 use crate::broker::record::{SessionRecordSnapshot, SessionSnapshot, SessionSnapshotHeader};
 use crate::broker::retained::{RetainedFull, RetainedMessages, WhenRetainedFull, value};
 use crate::broker::sessions::Sessions;
+use crate::broker::settings::is_too_large_for_links;
 use crate::broker::shared::ShareGroups;
 use crate::cluster::RetainedWriteOrder;
 use crate::cluster::host::MalformedSession;
@@ -125,14 +126,20 @@ impl SessionsBackup {
     }
 }
 
-/// The messages of a [`SessionsBackup`]. `None` stands for an expired message.
-pub struct RestoredMessages(Vec<Option<Arc<Message>>>);
+/// The messages of a [`SessionsBackup`].
+#[derive(Default)]
+pub struct RestoredMessages {
+    /// `None` stands for a message that has expired or is too large.
+    messages: Vec<Option<Arc<Message>>>,
+    /// The topics of the messages that are too large.
+    pub too_large: Vec<String>,
+}
 
 impl RestoredMessages {
     /// Returns those of a session's messages that have not expired, with their numbers in the backup.
     pub(super) fn queued(&self, saved: BackupMessages) -> impl Iterator<Item = (u64, QueuedMessage)> {
         saved.into_iter().filter_map(|(number, place, how)| {
-            Some((number, how.into_queued(0, self.0.get(place)?.clone()?)?))
+            Some((number, how.into_queued(0, self.messages.get(place)?.clone()?)?))
         })
     }
 
@@ -141,12 +148,15 @@ impl RestoredMessages {
     /// # Errors
     /// A message cannot be read.
     pub fn read<'a>(messages: impl Iterator<Item = &'a [u8]>) -> Result<RestoredMessages, MalformedSession> {
-        let clocks = InstantWallConverter::read();
-        let messages = messages.map(|bytes| {
+        let (clocks, mut restored) = (InstantWallConverter::read(), RestoredMessages::default());
+        for bytes in messages {
             let saved: SavedMessage = postcard::from_bytes(bytes).map_err(|_| MalformedSession)?;
-            Ok(saved.into_message(clocks).map(Arc::new))
-        });
-        Ok(RestoredMessages(messages.collect::<Result<_, _>>()?))
+            let mut message = saved.into_message(clocks);
+            let too_large = message.take_if(|it| is_too_large_for_links(it.size()));
+            restored.too_large.extend(too_large.map(|it| it.topic().to_owned()));
+            restored.messages.push(message.map(Arc::new));
+        }
+        Ok(restored)
     }
 }
 
@@ -172,6 +182,9 @@ pub enum RestoreSkipReason {
         "there is no room for more retained messages: raise max_retained_messages and max_retained_bytes, and import the backup again"
     )]
     RetainedFull,
+    /// The retained message is larger than any packet.
+    #[error("a message is larger than 15 MiB")]
+    TooLarge,
 }
 
 impl From<MalformedSession> for RestoreSkipReason {
@@ -295,11 +308,14 @@ impl BackupImporter {
     /// whether it is retained now. Subscribers are not told.
     ///
     /// # Errors
-    /// The message cannot be read, or there is no room for it.
+    /// The message cannot be read, is too large, or there is no room for it.
     pub fn restore_retained_backup(&self, topic: &str, saved: &[u8]) -> Result<bool, RestoreSkipReason> {
         let (stamp, bytes) = saved.split_first_chunk().ok_or(RestoreSkipReason::Malformed)?;
         let entry = Entry::new(topic.as_bytes(), Some(bytes), Stamp(u64::from_le_bytes(*stamp)));
         let summary = value::summary(&entry).ok_or(RestoreSkipReason::Malformed)?;
+        if is_too_large_for_links(topic.len() + bytes.len()) {
+            return Err(RestoreSkipReason::TooLarge);
+        }
         let clocks = InstantWallConverter::read();
         let ends_ms = summary.lifetime.map(|lifetime| summary.published_ms + lifetime.as_millis() as u64);
         let present = self.retained.find(summary.topic, clocks.now);

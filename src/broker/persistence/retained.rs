@@ -11,6 +11,7 @@ use rumormq_gossip::{Entry, Stamp};
 use super::BrokerStorage;
 use super::restore::{RestoredEntryCounts, entries};
 use crate::broker::retained::summary;
+use crate::broker::settings::is_too_large_for_links;
 use crate::codec::packet::QoS;
 use crate::machine::clock;
 use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
@@ -142,8 +143,18 @@ impl BrokerStorage {
         let newest_ms = stored.iter().map(|(.., stamp)| stamp.ms()).max().unwrap_or_default();
         let oldest_ms = newest_ms.saturating_sub(cluster.sets.retained_tombstone_ttl().as_millis() as u64);
         let kept = stored.iter().filter(|(_, value, stamp)| !value.is_empty() || stamp.ms() >= oldest_ms);
+        // Imports of release 0.1.4 have stored messages of any size.
+        let (too_large, kept): (Vec<_>, Vec<_>) =
+            kept.partition(|(topic, value, _)| is_too_large_for_links(topic.len() + value.len()));
+        for (topic, value, stamp) in too_large {
+            tracing::error!(
+                topic = ?String::from_utf8_lossy(topic),
+                "a retained message is larger than 15 MiB, so only this node has it, and no backup: replace or clear it"
+            );
+            cluster.sets.show_unreplicated_retained(&Entry::new(topic, Some(value), *stamp), now);
+        }
         cluster.sets.restore_retained(
-            kept.map(|(topic, value, stamp)| {
+            kept.into_iter().map(|(topic, value, stamp)| {
                 (&topic[..], Some(&value[..]).filter(|it| !it.is_empty()), *stamp)
             }),
             now,

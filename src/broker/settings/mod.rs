@@ -12,6 +12,6 @@ mod queue;
 pub use auto_subscribe::AutoSubscription;
 pub use capabilities::{Capabilities, OverlappingSubscriptions, ResponseTopic, ServerReference};
 pub use extras::Extras;
-pub use limits::{Limits, RateLimits};
+pub use limits::{Limits, RateLimits, is_too_large_for_links};
 pub(crate) use queue::QueueLimits;
 pub use queue::{QueueConfig, QueueFilterAndLimits};

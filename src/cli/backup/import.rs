@@ -103,14 +103,20 @@ impl ImportBackupArgs {
             add_page_to_restore_totals(all.get_or_insert_default(), restored);
         }
         self.print_backup_notes(&reader.finish().map_err(|error| unread(error, all))?);
-        if replaced > 0 {
-            print_to_stderr(&format!(
-                "rumormq: the messages of {replaced} sessions are not imported, because their clients have begun new sessions: to \
+        let all = all.unwrap_or_default();
+        print(&report(all))?;
+        users.finish(&self.target)?;
+        let left_out = [
+            (replaced > 0).then(|| format!(
+                "the messages of {replaced} sessions are not imported, because their clients have begun new sessions: to \
                  get them, kick and ban these clients, and import again"
-            ));
-        }
-        print(&report(all.unwrap_or_default()))?;
-        users.finish(&self.target)
+            )),
+            (all.too_large > 0).then(|| format!(
+                "{} messages are not imported, because they are larger than 15 MiB: the node's log has their topics",
+                all.too_large
+            )),
+        ];
+        CommandFailure::if_incomplete(left_out.into_iter().flatten())
     }
 
     fn print_backup_notes(&self, summary: &BackupSummary) {
@@ -133,10 +139,11 @@ fn add_page_to_restore_totals(all: &mut RestoredView, page: RestoredView) {
     all.retained_kept += page.retained_kept;
     all.access += page.access;
     all.access_kept += page.access_kept;
+    all.too_large += page.too_large;
 }
 
 fn report(all: RestoredView) -> String {
-    let RestoredView { sessions, sessions_kept, retained, retained_kept, access, access_kept } = all;
+    let RestoredView { sessions, sessions_kept, retained, retained_kept, access, access_kept, .. } = all;
     format!(
         "back: {}\n\
          left out, because they exist already or have expired: {sessions_kept}, {retained_kept} and {access_kept}",

@@ -129,6 +129,13 @@ impl ReplicatedSets {
         });
     }
 
+    /// Shows a stored message to this node's subscribers only. Any later message of its topic replaces it.
+    pub fn show_unreplicated_retained(&self, entry: &Entry, now: Instant) {
+        self.with_replication(now, |replication| {
+            self.context.host.show_retained(entry, RetainedSource::Learned, replication.hybrid_time(now));
+        });
+    }
+
     /// Confirms `receipt` when every live node that can be reached has the message, or after `puback_timeout`.
     pub fn confirm_when_retained_replicated(&self, retained: RetainedWrite, receipt: Receipt, now: Instant) {
         self.with_replication(now, |replication| {

@@ -3,9 +3,12 @@
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
-use rumormq::admin::view::MemberState;
+use rumormq::admin::view::{BackupPage, Encoded, MemberState, RetainedBackup};
+use rumormq::broker::retained_backup;
 use rumormq::codec::packet::Packet;
-use support::client::{Client, Q1, Q2, connect, lasting, options, publish};
+use rumormq::message::Message;
+use rumormq::topic::Topic;
+use support::client::{Client, Q0, Q1, Q2, connect, lasting, options, publish};
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, free_address};
 
 use super::DataDir;
@@ -313,4 +316,31 @@ fn an_import_names_a_removed_user_and_adds_it_again_on_request() {
     assert_eq!(users(), [before[0].clone(), before[2].clone()]);
     let latest = node.call("GET", "/api/v1/audit?limit=1", "").1.to_string();
     assert!(latest.contains("ann") && latest.contains("a new password"), "{latest}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn an_imported_message_that_no_link_carries_is_left_out_and_blocks_no_other() {
+    let dir = DataDir::new("huge-backup");
+    std::fs::create_dir_all(&dir.0).expect("a directory");
+    let retained = [("a", 17_000_000), ("b", 1)].map(|(topic, len)| {
+        let message = Message::new(Topic::new(topic).expect("a topic"), vec![b'x'; len]);
+        RetainedBackup {
+            topic: topic.to_owned(),
+            message: Encoded(retained_backup(&message).expect("valid")),
+        }
+    });
+    let page = serde_json::to_string(&BackupPage { retained: retained.into(), ..BackupPage::default() });
+    let file = dir.0.join("backup").display().to_string();
+    let header = "{\"rumormq_backup\":1,\"exported_ms\":1}";
+    std::fs::write(&file, format!("{header}\n{}\n", page.expect("JSON"))).expect("a file");
+    let first = Launch::new("n1").start();
+    fails(&rumormq(&first, &["import", "backup", &file]), &["1 messages are not imported", "15 MiB"]);
+    first.logs(&["is not imported", "topic=\"a\""]);
+    let second = Launch::new("n2").join(first.cluster_addr()).start();
+    await_converged(&[&first, &second]);
+    let mut reader = Client::connect(second.mqtt_addr(), connect("reader"));
+    reader.subscribes(&[("+", options(Q0))], "0x00");
+    reader.gets("PUBLISH q0 b x retain");
+    reader.waits();
 }

@@ -1,6 +1,6 @@
 //! Turns the content of `mosquitto.db` into the pages of a backup, which a node without listeners and bridges takes back.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -14,7 +14,9 @@ use super::database::{
 use super::listeners::ImportedListeners;
 use super::output::MosquittoImportOutput;
 use crate::admin::view::{BackupPage, Encoded, RetainedBackup, SessionBackup};
-use crate::broker::{BRIDGE_CLIENT_ID_PREFIX, OtherBrokerSession, SessionsBackup, retained_backup};
+use crate::broker::{
+    BRIDGE_CLIENT_ID_PREFIX, OtherBrokerSession, SessionsBackup, is_too_large_for_links, retained_backup,
+};
 use crate::cli::client::runtime;
 use crate::cli::failure::CommandFailure;
 use crate::codec;
@@ -41,6 +43,8 @@ struct MosquittoStateConverter<'a> {
     received: Vec<Arc<Message>>,
     queued: usize,
     unfit_messages: usize,
+    /// The topics of the messages that are larger than any packet.
+    too_large: BTreeSet<&'a str>,
     unfit_subscriptions: usize,
     at_most_once: usize,
 }
@@ -83,6 +87,11 @@ pub(super) fn restore(
     let filled = fill();
     runtime.block_on(node.stop());
     let (retained, sessions) = filled?;
+    for topic in &converter.too_large {
+        to.say(format_args!(
+            "a message to {topic:?} is left out: it is larger than 15 MiB, which no node accepts"
+        ));
+    }
     let MosquittoStateConverter { queued, unfit_messages, unfit_subscriptions, at_most_once, .. } = converter;
     for (count, what) in [
         (unfit_messages, "messages are left out, because their topics or properties are not valid here"),
@@ -107,6 +116,7 @@ impl<'a> MosquittoStateConverter<'a> {
             received,
             queued: 0,
             unfit_messages: 0,
+            too_large: BTreeSet::new(),
             unfit_subscriptions: 0,
             at_most_once: 0,
         }
@@ -275,6 +285,10 @@ impl<'a> MosquittoStateConverter<'a> {
         });
         let message = message.flatten();
         self.unfit_messages += usize::from(message.is_none());
+        if message.as_ref().is_some_and(|it| is_too_large_for_links(it.size())) {
+            self.too_large.insert(topic);
+            return None;
+        }
         message
     }
 }
