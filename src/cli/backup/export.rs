@@ -53,17 +53,9 @@ impl ExportBackupArgs {
             _ => self.failure_from_io_error(error),
         })?;
         // A part of a backup would stand in the way of the next try.
-        let (BackupEntryCounts { sessions, retained, access }, note) = self
+        let (BackupEntryCounts { sessions, retained, access }, missing) = self
             .save(&sources, &before, &file)
             .inspect_err(|_| _ = (!self.is_piped()).then(|| fs::remove_file(&self.file)))?;
-        if let Some(note) = note {
-            let why = if self.scope == RequestNodeScope::Node {
-                "--scope node asks one node"
-            } else {
-                "a node is down or unreachable"
-            };
-            print_to_stderr(&format!("rumormq: {why}: {note}"));
-        }
         self.warn_of_omitted_histories();
         let content = format!(
             "has {sessions} sessions of {} nodes, {retained} retained messages, and {access} users and bans",
@@ -71,9 +63,10 @@ impl ExportBackupArgs {
         );
         if self.is_piped() {
             print_to_stderr(&format!("the backup {content}"));
-            return Ok(());
+        } else {
+            print(&format!("{} {content}", self.file.display()))?;
         }
-        print(&format!("{} {content}", self.file.display()))
+        CommandFailure::if_incomplete(missing)
     }
 
     fn warn_of_omitted_histories(&self) {
@@ -93,13 +86,13 @@ impl ExportBackupArgs {
         self.file.as_os_str() == "-"
     }
 
-    /// Writes the whole file. Returns its entries, and a note if nodes are missing.
+    /// Writes the whole file. Returns its entries, and a sentence for each part of the scope that it lacks.
     fn save(
         &self,
         sources: &[BackupSourceNode],
         before: &ClusterView,
         file: &File,
-    ) -> Result<(BackupEntryCounts, Option<String>), CommandFailure> {
+    ) -> Result<(BackupEntryCounts, Vec<String>), CommandFailure> {
         let failed = |error| self.failure_from_io_error(error);
         let access: Vec<BackupPage> =
             pages(&sources[0], BackupList::Access, None).collect::<Result<_, _>>()?;
@@ -117,8 +110,9 @@ impl ExportBackupArgs {
         }
         let mut sessions = BackupSessionWriter::new(|page: &BackupPage| writer.add(page).map_err(failed));
         sources.iter().try_for_each(|source| sessions.save(source, None))?;
+        let mut missing = Vec::new();
         if self.scope == RequestNodeScope::Cluster {
-            sessions.save_moved(&self.target, || Ok(self.sources(&cluster(&self.target)?)))?;
+            missing.extend(sessions.save_moved(&self.target, || Ok(self.sources(&cluster(&self.target)?)))?);
         }
         for source in sources.iter().filter(|_| self.histories) {
             let cursor = Some(next_page(&format!("\0{}\0{}", 0, BacklogKey::history_keys_lower_bound())));
@@ -132,12 +126,20 @@ impl ExportBackupArgs {
         let stats: StatsView =
             parse_api_response(&self.target.ask("/api/v1/stats", &[("scope", "cluster")])?)?;
         let coverage = coverage(sources, [before, &after], stats.missing.into_iter().map(|it| it.node));
-        let note = coverage.note();
+        match coverage.note() {
+            Some(note) if self.scope == RequestNodeScope::Node => {
+                print_to_stderr(&format!("rumormq: --scope node asks one node: {note}"));
+            }
+            Some(note) => missing.push(format!(
+                "a node is down or unreachable: {note}; the rest can be imported, but export again when all nodes answer"
+            )),
+            None => {}
+        }
         let entries = writer.finish(coverage).map_err(failed)?;
         if file.metadata().map_err(failed)?.is_file() {
             file.sync_all().map_err(failed)?;
         }
-        Ok((entries, note))
+        Ok((entries, missing))
     }
 
     /// Returns the nodes in the scope that are reachable. The first is the node that is asked.

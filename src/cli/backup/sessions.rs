@@ -10,7 +10,6 @@ use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{PageCursor, next_page};
 use crate::cli::client::{NodeApiEndpoint, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::remote::ask::print_to_stderr;
 
 /// The time without progress after which claimed sessions count as not to be found.
 const BACKUP_SESSION_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
@@ -48,12 +47,13 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
         }
     }
 
-    /// Saves the sessions that are claimed and not saved yet. `nodes` returns the present nodes.
+    /// Saves the sessions that are claimed and not saved yet. `nodes` returns the present nodes. Returns a sentence
+    /// if sessions are not found.
     pub fn save_moved(
         &mut self,
         target: &NodeApiEndpoint,
         nodes: impl Fn() -> Result<Vec<BackupSourceNode>, CommandFailure>,
-    ) -> Result<(), CommandFailure> {
+    ) -> Result<Option<String>, CommandFailure> {
         let claimed = || {
             parse_api_response::<HashSet<String>>(&target.get_with_extra_timeout(
                 BACKUP_PAGE_EXTRA_TIMEOUT,
@@ -61,15 +61,7 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
                 &[],
             )?)
         };
-        let mut left = match claimed() {
-            Err(CommandFailure::Answer(_)) => {
-                print_to_stderr(
-                    "rumormq: this node does not tell of sessions that have moved meanwhile, so they may be missing",
-                );
-                return Ok(());
-            }
-            claimed => &claimed? - &self.saved,
-        };
+        let mut left = &claimed()? - &self.saved;
         let mut found_at = Instant::now();
         while !left.is_empty() && found_at.elapsed() < BACKUP_SESSION_SEARCH_TIMEOUT {
             let before = self.saved.len();
@@ -86,13 +78,10 @@ impl<W: FnMut(&BackupPage) -> Result<(), CommandFailure>> BackupSessionWriter<W>
             std::thread::sleep(BACKUP_SESSION_SEARCH_TIMEOUT / 100);
             left = &(&left - &self.saved) & &claimed()?;
         }
-        if let Some(first) = left.iter().min() {
-            let count = left.len();
-            print_to_stderr(&format!(
-                "rumormq: {count} sessions are not in the backup, such as {first:?}: no node has given them"
-            ));
-        }
-        Ok(())
+        let count = left.len();
+        Ok(left.iter().min().map(|first| {
+            format!("{count} sessions are not in the backup, such as {first:?}: no node has given them; export again")
+        }))
     }
 }
 

@@ -99,16 +99,16 @@ fn a_backup_names_the_nodes_that_are_missing_from_it() {
     let first = Launch::new("n1").start();
     let mut second = Launch::new("n2").join(first.cluster_addr()).start();
     await_converged(&[&first, &second]);
-    let names_second = |name: &str, scope: &str| {
+    let names_second = |name: &str, scope: &str, ends: fn(&Output, &[&str])| {
         let (file, note) = (dir.0.join(name), ["the sessions of n2@127.0.0.1 are not in the backup"]);
         let file = file.to_str().expect("a path");
-        succeeds(&rumormq(&first, &["export", file, "--scope", scope]), &note);
+        ends(&rumormq(&first, &["export", file, "--scope", scope]), &note);
         succeeds(&rumormq(&first, &["import", "backup", file]), &note);
     };
-    names_second("one", "node");
+    names_second("one", "node", succeeds);
     second.kill();
     awaits("n2 is dead", PATIENCE, || first.state_of(second.name()) == Some(MemberState::Dead));
-    names_second("all", "cluster");
+    names_second("all", "cluster", fails);
 }
 
 #[test]
@@ -207,10 +207,7 @@ fn a_node_that_is_away_is_named_also_after_a_restart_of_the_others() {
     first.wait();
     first.restart();
     let file = dir.0.join("backup").to_str().expect("a path").to_owned();
-    succeeds(
-        &rumormq(&first, &["export", &file]),
-        &[&format!("the sessions of {away} are not in the backup")],
-    );
+    fails(&rumormq(&first, &["export", &file]), &[&format!("the sessions of {away} are not in the backup")]);
     succeeds(&rumormq(&first, &["ban", "--user", "x"]), &[&format!("on all nodes but {away}")]);
 }
 
