@@ -84,6 +84,8 @@ pub trait Inspection: Send + Sync + 'static {
 
     /// Returns whether the node is ready, and has fetched the operators of another member since its start, if it has one.
     fn has_joined(&self) -> bool;
+    /// Returns whether the node has a data directory.
+    fn has_disk(&self) -> bool;
     /// Returns a page of the users that were added or have rights.
     fn users(&self, part: &PageRange) -> UserDetailsPage;
     /// Returns a user that was added or has rights.

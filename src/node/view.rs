@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use futures_util::future::{FusedFuture, FutureExt};
 use parking_lot::Mutex;
 use rumormq_gossip::{Head, IncarnationId, LaneStatus, MemberState as State, MemberStatus, NodeName};
 use tokio::sync::watch;
@@ -41,7 +42,7 @@ use crate::cluster::requests::EncodedRequest;
 use crate::cluster::sets::REPLICATED_SET_SPECS;
 use crate::cluster::sets::is_set_shown_in_status;
 use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
-use crate::custody::saver::DISK_STALLS_AFTER;
+use crate::custody::saver::{DISK_HANGS_AFTER, DISK_STALLS_AFTER};
 use crate::machine::{clock, spawn};
 use crate::message::Message;
 use crate::observation::top_topics::{Counted, CountsFull};
@@ -303,15 +304,21 @@ impl NodeView for NodeApiBackend {
         let (cluster, storage) = (self.cluster.clone(), self.broker.storage.clone());
         Box::pin(async move {
             // Otherwise a node that is alone, and is killed right after its answer, would take the change back.
-            let (is_stored, watermark) =
-                tokio::join!(storage.stored(ADMIN_CHANGE_STORE_TIMEOUT), cluster.sets.spread_access());
-            if !is_stored {
+            let mut stored = std::pin::pin!(storage.stored(2 * DISK_HANGS_AFTER).fuse());
+            let (is_stored, watermark) = tokio::join!(
+                tokio::time::timeout(ADMIN_CHANGE_STORE_TIMEOUT, &mut stored),
+                cluster.sets.spread_access()
+            );
+            if is_stored != Ok(true) {
                 // After this time, each node that has the change has written it, or knows that its disk stalls.
                 tokio::time::sleep(DISK_STALLS_AFTER + ADMIN_CHANGE_STORE_TIMEOUT / 4).await;
-                while storage.is_disk_stalled()
+                // With a keeper and a prompt disk, only the keeper is late, and the answer names it.
+                while !stored.is_terminated()
                     && !storage.is_disk_failing()
-                    && !storage.stored(ADMIN_CHANGE_STORE_TIMEOUT).await
-                {}
+                    && (storage.is_disk_stalled() || !storage.gate.waits_for_replica())
+                {
+                    let _ = tokio::time::timeout(ADMIN_CHANGE_STORE_TIMEOUT, &mut stored).await;
+                }
             }
             Some(watermark)
         })

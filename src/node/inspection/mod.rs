@@ -275,6 +275,10 @@ impl Inspection for ConsoleInspector {
         cluster.transport.is_ready() && cluster.sets.has_learnt_withdrawals()
     }
 
+    fn has_disk(&self) -> bool {
+        self.node.configuration.in_force().own.data_dir.is_some()
+    }
+
     fn users(&self, part: &PageRange) -> UserDetailsPage {
         users::list(&self.node.broker.tables, part)
     }

@@ -188,8 +188,10 @@ fn changes_on_both_sides_of_a_split_end_the_same_and_the_loser_is_reported() {
     let Some(network) = Network::new() else { return };
     let hosts = [network.host(), network.host()];
     let http = "127.0.0.1:0".parse().expect("an address");
+    let files = support::directory::Directory::new("config-split");
     let launch = |host: usize, name| {
         Launch::within(&hosts[host], name)
+            .flag("--data-dir", &files.path(name))
             .cookie("a cookie for a test")
             .http_addr(http)
             .flag("--advertise-http", "127.0.0.1:1")

@@ -81,3 +81,19 @@ fn nodes_without_the_change_are_named_and_get_it_later() {
     nodes[3].restart();
     carol_gets(&nodes[3], "CONNACK 0x00");
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_change_that_no_disk_and_no_second_node_has_is_pending() {
+    let mut nodes = start_cluster_with(2, |launch| launch);
+    let other = nodes[1].name().to_owned();
+    nodes[1].kill();
+    awaits("the other node is dead", PATIENCE, || nodes[0].state_of(&other) == Some(MemberState::Dead));
+    let output = crate::restart::backup::rumormq(&nodes[0], &["ban", "--client", "c"]);
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(
+        output.status.code() == Some(1) && said.contains("is pending") && said.contains(&other),
+        "{said}"
+    );
+    Client::start(nodes[0].mqtt_addr(), connect("c")).gets("CONNACK 0x8a");
+}
