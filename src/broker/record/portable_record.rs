@@ -10,6 +10,7 @@ use super::readings::SessionReplays;
 use super::session_record::SessionRecord;
 use crate::access::{Identity, ListenerScope};
 use crate::cluster::host::MalformedSession;
+use crate::codec::packet::QoS;
 use crate::router::MatchOptions;
 use crate::topic::{SubscriptionFilter, TopicFilter};
 
@@ -136,6 +137,10 @@ impl SessionRecordSnapshot {
             lineage: SessionLineage { began, unconfirmed, ..SessionLineage::default() },
             ..SessionRecord::default()
         };
+        // Up to 0.1.4, a stored session could be a worker with QoS 0, which would empty its queue.
+        record
+            .subscriptions
+            .retain(|filter, options| filter.queue().is_none() || options.qos > QoS::AtMostOnce);
         record.merge_readings(self.readings);
         Ok(record)
     }

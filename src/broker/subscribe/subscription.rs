@@ -255,6 +255,12 @@ impl SubscriptionManager {
         let highest =
             if filter.queue().is_some() || start.is_some() { QoS::AtLeastOnce } else { QoS::ExactlyOnce };
         let qos = options.qos.min(highest).min(capabilities.max_qos); // [MQTT-3.2.2-10]
+        if qos == QoS::AtMostOnce && filter.queue().is_some() {
+            let problem =
+                "a worker with QoS 0 acknowledges nothing, and would empty the queue: subscribe with QoS 1";
+            self.explain_refusal(subscribed, text, problem.to_owned());
+            return Err(ReasonCode::ImplementationSpecificError);
+        }
         let restriction = self.routing.read_restriction_reason(&subscribed.client, &filter, qos);
         // A restricted exclusive subscription is refused: it would keep others from topics that this client cannot
         // read.

@@ -215,3 +215,21 @@ fn a_worker_with_no_local_is_refused() {
     assert_eq!(answer.reasons[..], [ReasonCode::TopicFilterInvalid]);
     assert!(answer.properties.reason_string.is_some_and(|it| it.contains("No Local")), "{answer:?}");
 }
+
+#[test]
+fn a_worker_with_qos_0_is_refused_and_the_jobs_stay() {
+    let (files, node) = (Directory::new("queues-qos-0"), Launch::new("n1").start());
+    apply(&files, &node, QUEUE);
+    post(&node, &["a", "b"]);
+    let mut client = Client::connect(node.mqtt_addr(), connect("curious"));
+    for filter in ["$jobs/q/#", "$queue/q"] {
+        client.sends(Packet::Subscribe(support::client::subscribe(1, &[(filter, options(Q0))])));
+        let frame = client.frame().expect("a SUBACK");
+        let Packet::SubAck(answer) = frame.packet() else { panic!("no SUBACK") };
+        assert_eq!(answer.reasons[..], [ReasonCode::ImplementationSpecificError]);
+        assert!(answer.properties.reason_string.is_some_and(|it| it.contains("with QoS 1")), "{answer:?}");
+    }
+    client.waits();
+    node.logs(&["subscription refused", "curious", "with QoS 1"]);
+    assert_eq!(waiting(&node), Some(2));
+}
