@@ -20,6 +20,9 @@ use crate::text_file::{self, TextFileKind};
 
 /// The most bytes of the text, with its access rules.
 pub const TEXT_MAX: usize = 1 << 20;
+/// The reason why a text without access rules may not replace one with them.
+pub(crate) const LOSES_ACCESS_RULES: &str = "this removes the access rules, so every client could use every topic: keep them \
+    (`apply --merge` does), or write acl = \"pattern readwrite #\" under [access] to allow all";
 const ACL_FILE_NOT_INCLUDED_HINT: &str =
     "give the access rules themselves as acl, or use `rumormq apply`, which reads the file";
 

@@ -35,19 +35,22 @@ impl Config {
             .collect()
     }
 
+    /// Returns whether a listener that has access rules would have none with `new`, and so allow every topic.
+    pub(crate) fn loses_access_rules_with(&self, new: &Config) -> bool {
+        let next = new.listeners_with_settings();
+        let is_open = |name| next.iter().any(|it| it.name == name && it.config.acl_file.is_none());
+        self.listeners_with_settings().iter().any(|it| it.config.acl_file.is_some() && is_open(it.name))
+    }
+
     /// Returns a sentence for each way in which a reload with `new` leaves a node more open than may be expected.
     pub(crate) fn reload_security_warnings(&self, new: &Config) -> Vec<String> {
-        let checks = |it: &Config| {
-            let authenticates = it.password_file.is_some()
+        let authenticates = |it: &Config| {
+            it.password_file.is_some()
                 || it.accepts_tokens()
                 || it.auth_url.is_some()
-                || it.certificate_as_username;
-            [
-                ("authenticator", authenticates),
-                ("acl_file", it.acl_file.is_some()),
-                ("acl_url", it.acl_url.is_some()),
-            ]
+                || it.certificate_as_username
         };
+        let checks = |it: &Config| [("authenticator", authenticates(it)), ("acl_url", it.acl_url.is_some())];
         let lost = checks(self).into_iter().zip(checks(new)).filter(|((_, had), (_, has))| *had && !has);
         let lost = lost.map(|((name, _), _)| {
             format!("the node has no {name} any more, and lets clients pass that were refused: check the configuration")

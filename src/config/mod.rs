@@ -44,6 +44,7 @@ use tracing::level_filters::LevelFilter;
 pub use advertise::advertised;
 pub use change::{Change, Counts};
 pub use client_listeners::ClientListener;
+pub(crate) use common::LOSES_ACCESS_RULES;
 #[doc(hidden)]
 pub use common::{
     CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, joined, merged, widenings, without_secrets,

@@ -842,8 +842,9 @@ fn a_node_that_is_more_open_than_it_seems_is_doubted() {
     let closed = Config { acl_file, certificate_as_username: true, ..open };
     assert_eq!(closed.doubts(), [""; 0]);
     assert_eq!(closed.reload_security_warnings(&closed), [""; 0]);
+    assert!(closed.loses_access_rules_with(&Config::default()) && !closed.loses_access_rules_with(&closed));
     let doubts = closed.reload_security_warnings(&Config::default()).join("\n");
-    for words in ["no authenticator any more", "no acl_file any more", "tenants stays open with its former"] {
+    for words in ["no authenticator any more", "tenants stays open with its former"] {
         assert!(doubts.contains(words), "{doubts}");
     }
 }

@@ -20,7 +20,9 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::{ApiView, HandlerState};
 use crate::admin::view::{AppliedView, ApplyRequest, ConfigView, Missing};
 use crate::broker::ClusterConfigRevision;
-use crate::config::{COMMON_TEXT_MAX, CommonConfig, TextChanges, merged, without_secrets};
+use crate::config::{
+    COMMON_TEXT_MAX, CommonConfig, LOSES_ACCESS_RULES, TextChanges, merged, without_secrets,
+};
 
 /// The longest name of an author, in characters.
 const CONFIG_AUTHOR_CHARS_MAX: usize = 100;
@@ -86,6 +88,15 @@ pub(super) async fn replace(
             return Err(ApiError(StatusCode::CONFLICT, why.to_owned()));
         }
         let former = former.unwrap_or_default();
+        // A node that has not checked the text may have no access rules of its own.
+        let has_rules = |text| CommonConfig::parse("", text).0.acl_text().is_some();
+        if let Some(Missing { node, .. }) = unchecked.first()
+            && has_rules(&former)
+            && !has_rules(&draft.text)
+        {
+            let why = format!("nothing has changed:\non {node}, which does not answer: {LOSES_ACCESS_RULES}");
+            return Err(ApiError::bad_request(why));
+        }
         let (changes, difference) =
             (TextChanges::between(&former, &draft.text), difference(&former, &draft.text));
         let applied = AppliedView {
@@ -98,7 +109,7 @@ pub(super) async fn replace(
         };
         if dry_run || former == draft.text && lost.is_empty() {
             requester.only_reads();
-            return Ok((applied, None));
+            return Ok((AppliedView { missing: unchecked, ..applied }, None));
         }
         requester.begins(&changes);
         let in_force =
@@ -108,7 +119,7 @@ pub(super) async fn replace(
         Ok((AppliedView { revision, ..applied }, Some(in_force)))
     });
     let (applied, in_force) = revised.await??;
-    let Some(in_force) = in_force else { return Ok(Json(AppliedView { missing: unchecked, ..applied })) };
+    let Some(in_force) = in_force else { return Ok(Json(applied)) };
     in_force.await;
     let missing = confirm_access(&shared.view).await?;
     Ok(Json(AppliedView { missing, ..applied }))

@@ -21,7 +21,7 @@ use super::authentication::AuthenticationServices;
 use super::{listeners, preflight};
 use crate::admin::Guard;
 use crate::broker::{Broker, ClusterConfigRevision};
-use crate::config::{BridgeConfig, CommonConfig, Config, ConfigError, Origin};
+use crate::config::{BridgeConfig, CommonConfig, Config, ConfigError, LOSES_ACCESS_RULES, Origin};
 use crate::machine::spawn_blocking;
 use crate::sink::{SinkConfig, Sinks};
 
@@ -162,7 +162,10 @@ impl ConfigApplier {
         let forbidden =
             next.forbidden_bridges.iter().filter(|(name, _)| begins_here(name) || has_other_files(name));
         let of_bridges = unfit.chain(forbidden).map(|(_, reason)| reason.clone());
-        next.faults.iter().cloned().chain(next.common.objections(&next.own)).chain(of_bridges).collect()
+        let opens =
+            former.config.loses_access_rules_with(&next.config).then(|| LOSES_ACCESS_RULES.to_owned());
+        let objections = next.common.objections(&next.own).into_iter().chain(opens);
+        next.faults.iter().cloned().chain(objections).chain(of_bridges).collect()
     }
 
     /// Returns the sink with this name as the node would run it with a text, or the faults of the text. The sink may

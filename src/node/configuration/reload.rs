@@ -49,11 +49,19 @@ impl Node {
         may_be_partial: bool,
     ) -> Result<(Vec<Change>, Vec<StartError>), ReloadError> {
         let _alone = self.reloading.lock().await;
-        let in_force = &self.configuration.in_force().own;
+        let active = self.configuration.in_force();
+        let in_force = &active.own;
         let mut changes = in_force.changes(config);
         // A setting that waits for a restart must not be the one that makes the others safe.
         let next = in_force.adopting(config);
         next.validate()?;
+        if active.config.loses_access_rules_with(&active.common.over(&next)) {
+            let reason = "without it every client could use every topic: name a file with the line `pattern readwrite #` to \
+                          allow all, or restart the node";
+            return Err(
+                ConfigError::Value { origin: Origin::Field("acl_file"), reason: reason.to_owned() }.into()
+            );
+        }
         let stores_cookie = in_force.stores_name_and_cookie() && in_force.cookies.is_empty();
         if stores_cookie && !next.cookies.is_empty() {
             let reason =

@@ -106,13 +106,34 @@ fn a_restart_keeps_what_only_the_rules_of_the_cluster_allow() {
 }
 
 #[test]
-fn a_node_warns_when_its_last_access_rules_go() {
+fn access_rules_go_only_with_a_text_that_allows_all() {
     let node = Launch::new("n1").start();
-    for text in ["[access]\nacl = 'topic open/#'", "[limits]"] {
-        assert!(!node.has_logged(&["access rules are gone"]));
-        assert_eq!(node.call("POST", "/api/v1/config", &json!({ "text": text }).to_string()).0, 200);
+    let apply = |text: &str| node.call("POST", "/api/v1/config", &json!({ "text": text }).to_string());
+    assert_eq!(apply("[access]\nacl = 'topic open/#'").0, 200);
+    for (status, answer) in
+        [apply("[broker]\nurgent = ['a']"), apply(""), node.call("POST", "/api/v1/config/rollback", "{}")]
+    {
+        assert!(status == 400 && answer.to_string().contains("pattern readwrite #"), "{status} {answer}");
     }
-    node.logs(&["WARN", "access rules are gone"]);
+    let mut client = connect(&node, "c");
+    client.sends(Packet::Publish(client::publish(1, Q1, "closed", "x")));
+    client.gets("PUBACK 1 0x87");
+    assert_eq!(apply("[access]\nacl = \"pattern readwrite #\"").0, 200);
+    client.publishes(client::publish(1, Q1, "closed", "x"));
+}
+
+#[test]
+fn a_reload_does_not_take_the_access_rules_away() {
+    let files = support::directory::Directory::new("reload-rules");
+    let rules = files.write("rules", "topic open/#");
+    let file = files.write("node.toml", &format!("[access]\nacl_file = '{rules}'"));
+    let node = Launch::new("n1").flag("--config", &file).start();
+    files.write("node.toml", "[access]");
+    let (code, said) = rumormq(&["reload", "--http", &http(&node)]);
+    assert!(code != Some(0) && said.contains("pattern readwrite #"), "{said}");
+    let mut client = connect(&node, "c");
+    client.sends(Packet::Publish(client::publish(1, Q1, "closed", "x")));
+    client.gets("PUBACK 1 0x87");
 }
 
 #[test]
