@@ -18,6 +18,8 @@ use super::token_rules::AclClaimRules;
 pub struct Identity {
     username: Option<Arc<str>>,
     is_node: bool,
+    /// Whether the client has proved its name with a password of this cluster. A stored session does not keep this.
+    has_password: bool,
     /// The permission of the client's token. `None` for clients without a token.
     grant: Option<Arc<GrantedPermissions>>,
     /// The listener of the client. `None` if it always has the users and rules of the node.
@@ -61,8 +63,14 @@ pub struct GrantedPermissions {
 
 impl Identity {
     /// A client that has proved no name.
-    pub const ANONYMOUS: Identity =
-        Identity { username: None, is_node: false, grant: None, scope: None, conditional: None };
+    pub const ANONYMOUS: Identity = Identity {
+        username: None,
+        is_node: false,
+        has_password: false,
+        grant: None,
+        scope: None,
+        conditional: None,
+    };
 
     /// A part of this node. Nothing is forbidden to it.
     pub const NODE: Identity = Identity { is_node: true, ..Identity::ANONYMOUS };
@@ -70,6 +78,16 @@ impl Identity {
     /// Creates the identity of a user that has proved its name.
     pub fn user(name: Arc<str>) -> Identity {
         Identity { username: Some(name), ..Identity::ANONYMOUS }
+    }
+
+    /// Creates the identity of a user that has proved its name with a password of this cluster.
+    pub fn user_with_password(name: Arc<str>) -> Identity {
+        Identity { has_password: true, ..Identity::user(name) }
+    }
+
+    /// Returns the user name, if the client has proved it with a password of this cluster.
+    pub fn username_with_password(&self) -> Option<&str> {
+        self.username().filter(|_| self.has_password)
     }
 
     /// Creates the identity of a client with a token.

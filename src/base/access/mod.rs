@@ -226,6 +226,12 @@ impl AccessControl {
         self.config.passwords.as_ref().is_some_and(|file| file.user(user).is_some())
     }
 
+    /// Returns whether a client has logged in with the password of a user that is neither added nor in the file any more.
+    pub fn is_removed(&self, identity: &Identity) -> bool {
+        let both = self.passwords.as_ref().zip(identity.username_with_password());
+        both.is_some_and(|(check, name)| check.passwords.user(name).is_none())
+    }
+
     fn with_listener_scopes(
         config: AccessConfig,
         added: RuntimeAddedUsers,

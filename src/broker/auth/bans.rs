@@ -13,7 +13,7 @@ use crate::codec::packet::Connect;
 use crate::machine::clock;
 
 impl ClientAccessControl {
-    /// Refuses a client that is banned, or whose user is disabled. Only an authenticated user name is checked.
+    /// Refuses a client that is banned, or whose user is disabled or removed. Only an authenticated user name is checked.
     pub(crate) fn check_bans(
         &self,
         connect: &Connect<'_>,
@@ -28,14 +28,14 @@ impl ClientAccessControl {
             && bans.has(id, identity.username(), address, clock::cluster_ms());
         let denial = is_banned
             .then_some(ConnectDenial::Banned)
-            .or(self.is_disabled(identity).then_some(ConnectDenial::Disabled));
+            .or(self.is_locked_out(identity).then_some(ConnectDenial::Disabled));
         denial.map_or(Ok(()), |denial| Err(self.deny(denial, connect, peer)))
     }
 
-    /// Ends the client's connection if it is banned, or if its user is disabled. Returns whether it does.
+    /// Ends the client's connection if it is banned, or if its user is disabled or removed. Returns whether it does.
     pub(crate) fn end_if_banned(&self, id: &str, state: &ClientState) -> bool {
         let (bans, identity) = (&self.tables.bans, &state.record.identity);
-        if let Some(attachment) = state.attachment.as_ref().filter(|_| self.is_disabled(identity)) {
+        if let Some(attachment) = state.attachment.as_ref().filter(|_| self.is_locked_out(identity)) {
             attachment.signal.close(BrokerCloseReason::Disabled);
             return true;
         }

@@ -30,9 +30,16 @@ impl ClientAccessControl {
         self.access().has_password(name)
     }
 
-    pub(super) fn is_disabled(&self, identity: &Identity) -> bool {
+    /// Returns whether a client's user is disabled, or was removed after the client had given its password.
+    pub(crate) fn is_locked_out(&self, identity: &Identity) -> bool {
         identity.username().is_some()
-            && self.tables.rights.of(identity.username(), |rights| rights.is_disabled) == Some(true)
+            && (self.tables.rights.of(identity.username(), |rights| rights.is_disabled) == Some(true)
+                || self.access.read().is_removed(identity))
+    }
+
+    /// Disconnects the clients of users that the password file has no longer. It looks at every connected client.
+    pub fn end_removed_users(&self) {
+        self.sessions.awake().for_each(|client| _ = self.end_if_banned(client.id(), &client.lock()));
     }
 
     /// Lets clients log in with the present users, if these have changed.

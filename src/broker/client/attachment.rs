@@ -42,7 +42,7 @@ pub enum BrokerCloseReason {
     CertificateRevoked,
     /// The client is banned.
     Banned,
-    /// The client's user is disabled.
+    /// The client's user is disabled or removed.
     Disabled,
     /// An operator disconnects the client.
     Kicked {

@@ -33,7 +33,7 @@ pub enum DisconnectReason {
     CertificateRevoked,
     /// The client was banned.
     Banned,
-    /// The client's user was disabled.
+    /// The client's user was disabled or removed.
     Disabled,
     /// Another client has taken over this client's exclusive subscription.
     ExclusiveLost,
@@ -187,7 +187,9 @@ impl DisconnectReason {
                 "if that is a mistake, give it a new one; see tls_client_crl_file",
             ),
             Banned => ("it was banned", "`rumormq bans` says why, and `rumormq unban` lets it in"),
-            Disabled => ("its user was disabled", "`rumormq users enable` lets it in"),
+            Disabled => {
+                ("its user was disabled or removed", "`rumormq users enable` or `users add` lets it in")
+            }
             AckWait => (
                 "it has not acknowledged a job in time",
                 "check the worker, or raise the ack_wait of its queue",

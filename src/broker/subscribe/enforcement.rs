@@ -40,6 +40,7 @@ impl SubscriptionManager {
         if users.is_empty() {
             return;
         }
+        self.permissions.apply_users();
         let (mut batch, refuses) =
             (FlushAndMetricsBatch::new(clock::now()), self.permissions.access().refuses_wide_subscriptions());
         for client in

@@ -39,9 +39,13 @@ impl SubscriptionManager {
         }
     }
 
-    /// Drops the will of a connected client that may no longer publish it.
+    /// Drops the will of a connected client that may no longer publish it. A client whose user is locked out keeps its
+    /// will, because its connection ends now.
     pub(super) fn drop_forbidden_will(&self, client: &Client) {
         let mut state = client.lock();
+        if self.permissions.is_locked_out(&state.record.identity) {
+            return;
+        }
         let Some(will) = state
             .record
             .will

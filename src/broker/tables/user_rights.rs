@@ -3,7 +3,7 @@
 //! Each of the three has a key of its own in the replicated set, `rights/ASPECT/NAME`. So a change sends only that
 //! value, and new roles on one side of a partition do not enable a user that the other side has disabled.
 //!
-//! A removed user may still be connected, or log in with a certificate. So `rights/removed/NAME` keeps its [`RemovedUserRestrictions`].
+//! A removed user may still log in with a certificate or a JWT. So `rights/removed/NAME` keeps its [`RemovedUserRestrictions`].
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -149,7 +149,7 @@ impl ClusterTables {
     }
 
     /// Removes a user's rights, but keeps its connection limit and its roles' denials. A disabled name stays disabled.
-    pub(super) fn withdraw_rights(&self, name: &str, disables: bool) {
+    pub(super) fn withdraw_rights(&self, name: &str) {
         let roles = self.rights_of(name).map(|it| it.roles).filter(|it| !it.is_empty());
         let roles = roles.or_else(|| Some(self.rights.restrictions(name)?.roles)).unwrap_or_default();
         let restrictions = RemovedUserRestrictions { roles, max_connections: self.max_connections_of(name) };
@@ -160,7 +160,7 @@ impl ClusterTables {
             name: name.to_owned(),
             verifiers: Vec::new(),
             roles: Some(Vec::new()),
-            disabled: disables.then_some(true),
+            disabled: None,
             max_connections: Some(0),
         });
     }
@@ -168,8 +168,7 @@ impl ClusterTables {
     pub(super) fn apply_rights(&self, row: ClusterTableRow<'_>) -> Option<u64> {
         let (aspect, name) = split(row.key)?;
         if self.rights.apply(aspect, name, row.value) {
-            self.rights.changed.lock().insert(name.into());
-            self.rights.generation.fetch_add(1, Ordering::Release);
+            self.rights.note_changed(name);
         }
         None
     }
@@ -214,6 +213,12 @@ impl UserRightsTable {
             users.insert(name.into(), rights);
         }
         true
+    }
+
+    /// Notes that the sessions of a user have to be checked again.
+    pub(super) fn note_changed(&self, name: &str) {
+        self.changed.lock().insert(name.into());
+        self.generation.fetch_add(1, Ordering::Release);
     }
 
     fn restrictions(&self, name: &str) -> Option<RemovedUserRestrictions> {

@@ -110,8 +110,16 @@ impl ClusterTables {
         if !is_added && self.rights_of(name).is_none() {
             return false;
         }
-        self.withdraw_rights(name, is_added && is_in_file);
+        if is_added && is_in_file {
+            self.write_rights(&UserEdit {
+                name: name.to_owned(),
+                disabled: Some(true),
+                ..UserEdit::default()
+            });
+        }
+        // The roles go last, so that the user's clients are disconnected while they still may publish their wills.
         self.write_withdrawal(&format!("{USER_KEY_PREFIX}{name}"), None::<&SavedUser>);
+        self.withdraw_rights(name);
         tracing::info!(name, "a user is removed on all nodes");
         true
     }
@@ -143,12 +151,19 @@ impl ClusterTables {
         let mut users = self.users.lock();
         // The map is cloned only while authentication shares it, so a series of changes costs one clone.
         let map = Arc::make_mut(&mut users.added.users);
-        match user {
-            Some(user) => drop(map.insert(name.into(), Arc::new(user))),
-            None => drop(map.remove(name)),
-        }
+        let is_removed = match user {
+            Some(user) => {
+                map.insert(name.into(), Arc::new(user));
+                false
+            }
+            None => map.remove(name).is_some(),
+        };
         users.added.version += 1;
         users.changed = true;
+        drop(users);
+        if is_removed {
+            self.rights.note_changed(name);
+        }
         None
     }
 

@@ -228,7 +228,11 @@ impl ConfigApplier {
             );
         }
         if access != former_access {
+            let has_other_users = access.passwords != former_access.passwords;
             self.broker.permissions.replace_access(access);
+            if has_other_users {
+                self.broker.permissions.end_removed_users();
+            }
         }
         if (&config.queue, &config.history) != (&former.config.queue, &former.config.history) {
             self.broker.subscriptions.resubscribe_all_newly_declared(crate::machine::clock::now());

@@ -5,8 +5,10 @@ use std::path::PathBuf;
 
 use rumormq::access::password::PasswordVerifier;
 use rumormq::admin::view::MemberState;
-use rumormq::codec::packet::{Connect, Packet};
+use rumormq::codec::packet::{Connect, Packet, Properties, Publish, Will};
+use rumormq::topic::Topic;
 use support::client::{Client, Q0, Q1, ack, lasting, options, publish, subscribe, tcp};
+use support::directory::Directory;
 use support::processes::{Launch, PATIENCE, Process, awaits, start_cluster_with};
 
 use crate::cluster::leave::{http, rumormq};
@@ -214,4 +216,54 @@ fn receives(client: &mut Client, messages: &[&str]) {
         assert_eq!(format!("{topic} {}", String::from_utf8_lossy(message.payload)), *expected);
         client.sends(Packet::PubAck(ack(message.packet_id.expect("QoS 1").get())));
     }
+}
+
+/// Connects bob's lamp, which retains "online" and has the will "offline".
+fn lamp_of_bob(node: &Process) -> Client {
+    let topic = Topic::new("lamp").expect("a topic");
+    let will = Will { topic, payload: b"offline", qos: Q1, retain: true, properties: Properties::NONE };
+    let mut lamp =
+        open(node, as_user("bob", "b-secret", Connect { will: Some(will), ..lasting("lamp", 100) }), false);
+    lamp.publishes(Publish { retain: true, ..publish(1, Q1, "lamp", "online") });
+    lamp
+}
+
+/// Removes bob with `remove`, and expects that his lamp is disconnected, and that its will is published.
+#[track_caller]
+fn assert_removal_ends_the_lamp(mut lamp: Client, node: &Process, remove: impl FnOnce()) {
+    let mut display = open(node, as_user("alice", "a-secret", lasting("display", 0)), false);
+    display.subscribes(&[("lamp", options(Q0))], "0x00");
+    display.gets("PUBLISH q0 lamp online retain");
+    remove();
+    lamp.gets("DISCONNECT 0x98");
+    lamp.is_closed();
+    display.gets("PUBLISH q0 lamp offline");
+    display.waits();
+}
+
+#[test]
+fn a_removed_user_is_disconnected_on_every_node_and_its_will_is_published() {
+    for (at, roles) in [(0, "['lamp']"), (1, "['lamp']"), (1, "[]")] {
+        let rules =
+            if roles == "[]" { "pattern lamp" } else { "user alice\ntopic #\nrole lamp\ntopic lamp\n" };
+        let files = Directory::new("removed");
+        let (users, rules) = (files.users(&[("alice", "a-secret")]), files.write("rules", rules));
+        let nodes =
+            start_cluster_with(2, |launch| launch.flag("--password-file", &users).flag("--acl-file", &rules));
+        let bob = format!("{{'name': 'bob', 'password': 'b-secret', 'roles': {roles}}}").replace('\'', "\"");
+        assert_eq!(nodes[0].call("POST", "/api/v1/users", &bob).0, 200);
+        let remove = || assert_eq!(nodes[0].delete("/api/v1/users/bob"), 200);
+        assert_removal_ends_the_lamp(lamp_of_bob(&nodes[at]), &nodes[0], remove);
+    }
+}
+
+#[test]
+fn a_user_that_is_deleted_from_the_password_file_is_disconnected() {
+    let files = Directory::new("deleted");
+    let users = files.users(&[("alice", "a-secret"), ("bob", "b-secret")]);
+    let node = Launch::new("n1").flag("--password-file", &users).start();
+    assert_removal_ends_the_lamp(lamp_of_bob(&node), &node, || {
+        files.users(&[("alice", "a-secret")]);
+        node.hang_up();
+    });
 }

@@ -24,7 +24,7 @@ impl PasswordCheck {
         if let (Some(verifier), Some(key)) = (&user.password, &self.key)
             && verifier.has_verified(key, password)
         {
-            return Some(AccessVerdict::Known(Identity::user(name.clone())));
+            return Some(AccessVerdict::Known(Identity::user_with_password(name.clone())));
         }
         Some(self.hash(name, credentials))
     }

@@ -86,7 +86,7 @@ impl PasswordHashingQueue {
                 }
             }
             match check.outcome().await {
-                Some(true) => Ok(Identity::user(name)),
+                Some(true) => Ok(Identity::user_with_password(name)),
                 Some(false) => Err(ConnectDenial::WrongPassword),
                 None => Err(ConnectDenial::Busy), // The runtime is ending.
             }

@@ -138,7 +138,7 @@ impl ScramChallenge {
         }
         let answer =
             format!("v={}", STANDARD.encode(hmac_sha256(&self.verifier.server_key, said.as_bytes())));
-        Some(AuthStep::Done(Identity::user(self.user?), answer.into_bytes()))
+        Some(AuthStep::Done(Identity::user_with_password(self.user?), answer.into_bytes()))
     }
 }
 
