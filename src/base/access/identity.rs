@@ -1,5 +1,6 @@
 //! The identity that a client has proved.
 
+use std::fmt;
 use std::sync::Arc;
 use std::time::SystemTime;
 
@@ -38,6 +39,14 @@ pub struct ListenerScope {
     pub listener: Box<str>,
     /// The beginning of all topics of the client, which it does not see; empty if there is none.
     pub mountpoint: Box<str>,
+}
+
+/// The user that a persistent session belongs to.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionUser {
+    /// `None` if the session is anonymous.
+    name: Option<Arc<str>>,
+    mountpoint: Box<str>,
 }
 
 /// The rules with conditions that apply to a client. They are found when it connects, and not for each message.
@@ -120,6 +129,11 @@ impl Identity {
         self.username.as_deref()
     }
 
+    /// Returns the user that this client's sessions belong to.
+    pub fn session_user(&self) -> SessionUser {
+        SessionUser { name: self.username.clone(), mountpoint: self.mountpoint().into() }
+    }
+
     /// Returns when the client's connection has to end, if it has to.
     pub fn ends_at(&self) -> Option<SystemTime> {
         self.grant.as_ref()?.ends_at
@@ -172,6 +186,25 @@ impl Identity {
     pub fn note_connection_ended(&mut self, client_id: &str) {
         if let Some(met) = self.conditional.take_if(|met| met.origin.is_some()) {
             self.resolve_conditional_rules(Some(&met.acl), client_id, |_| met.roles.clone(), || None);
+        }
+    }
+}
+
+impl SessionUser {
+    /// Returns whether a client of `other` may continue or end this user's session. An anonymous session is open to every
+    /// client with its mountpoint, so devices keep their sessions when they get passwords.
+    pub fn admits(&self, other: &SessionUser) -> bool {
+        self.mountpoint == other.mountpoint && (self.name.is_none() || self.name == other.name)
+    }
+}
+
+impl fmt::Display for SessionUser {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.name.as_deref().unwrap_or("(anonymous)").escape_debug())?;
+        if self.mountpoint.is_empty() {
+            Ok(())
+        } else {
+            write!(f, " with the mountpoint {:?}", self.mountpoint)
         }
     }
 }

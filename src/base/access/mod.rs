@@ -43,7 +43,7 @@ pub use authenticator::Authenticator;
 use callout::AuthnCallout;
 use callout::actions::AuthzCalloutService;
 pub use denial::{ConnectDenial, DenialLogThrottle};
-pub use identity::{Identity, ListenerScope, Roles};
+pub use identity::{Identity, ListenerScope, Roles, SessionUser};
 use jwt::{JwtCheck, JwtConfig};
 use method::AuthMethod;
 use mountpoint::Mountpoint;

@@ -36,7 +36,7 @@ pub enum LossReason {
     Session,
     /// A new or emptied node accepted the messages before it knew the subscriptions of its cluster.
     Unjoined,
-    /// Another user has connected with the client identifier of the session that held the messages.
+    /// Two users had sessions with one client identifier, as on the sides of a partition. The older session held the messages.
     OtherUser,
     /// The messages waited for an edge node whose grant no longer covers their topics, or for longer than the grant
     /// allows.

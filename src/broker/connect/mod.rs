@@ -14,6 +14,7 @@ mod drain;
 mod open;
 mod overload;
 mod pending_connect;
+mod session_user;
 mod takeover_order;
 mod will;
 

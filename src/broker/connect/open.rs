@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::ClientConnector;
+use super::session_user::other_user;
 use crate::access::edge::{edge_name, edge_session_client_id};
 use crate::access::lane::EdgePriorityLane;
 use crate::access::{ConnectDenial, Identity};
@@ -142,19 +143,25 @@ impl ClientConnector {
                 )?;
             // The lock stays held from this check on, because other connections may ask for the same session now.
             let mut state = client.lock();
+            let has_other_identity = state.epoch > 0 && state.record.identity != identity;
+            // A new edge with the name of a revoked one never gets that one's session.
+            let is_new_edge = has_other_identity && edge.is_some();
             if state.record.ended {
                 drop(state);
                 self.sessions.registry().remove(&client);
             } else if attachment.waits_since.is_some_and(|since| state.record.asked_at > Some(since)) {
                 // The client has sent another CONNECT while this one waited.
                 return Err(ConnectRefused(ReasonCode::ServerBusy));
-            } else if state.epoch > 0
-                && (connect.clean_start || state.record.expiry.is_zero() || state.record.identity != identity)
+            } else if let Some(user) = other_user(&whole_id, &state, &identity) {
+                drop(state);
+                let refused = self.refuse_other_user(&whole_id, &user, &identity, attachment.peer);
+                self.correct_claim(&client, user);
+                return Err(refused);
+            } else if state.epoch > 0 && (connect.clean_start || state.record.expiry.is_zero() || is_new_edge)
             {
                 // A session without expiry ends with its connection, whatever ends that [MQTT-3.1.2-6 of 3.1.1].
-                // Another user never gets the session, even with the same client identifier.
                 state.take_over();
-                if state.record.identity != identity && !state.record.expiry.is_zero() {
+                if is_new_edge && !state.record.expiry.is_zero() {
                     let (exit, receiver) = (
                         BacklogRemovalReason::Loss(LossReason::OtherUser),
                         BacklogReceiver::Client(client.id()),
@@ -206,7 +213,7 @@ impl ClientConnector {
                 };
                 let is_node = opening.identity.is_internal_client();
                 let epoch = self.attach(&client, state, opening, batch);
-                if self.permissions.generation() != rules {
+                if self.permissions.generation() != rules || has_other_identity {
                     self.subscriptions.enforce_access_rules_on(&client, false, batch);
                 }
                 if !is_node {
@@ -248,7 +255,7 @@ impl ClientConnector {
     ) -> u64 {
         let NewConnection { connect, connack, is_present, keep_alive_secs, identity, negotiated, attachment } =
             opening;
-        let is_new = state.epoch == 0;
+        let (is_new, wanted) = (state.epoch == 0, self.wanted(connect, &identity));
         let authenticates = self.permissions.access_of(&identity).is_configured();
         let connection = ConnectionRecord {
             peer: attachment.peer,
@@ -314,8 +321,8 @@ impl ClientConnector {
         }
         if let Some(cluster) = cluster {
             // The session is visible here before it is claimed. So a node that claims it later finds it.
-            let (wanted, own) = (self.wanted(connect), client.last_claim());
-            let claimed = cluster.handovers.claim_session(client.id(), wanted, own, batch.now);
+            let claimed =
+                cluster.handovers.claim_session(client.id(), wanted, client.last_claim(), batch.now);
             client.end_claim(claimed.stamp);
             cluster.handovers.offer_to_owner(client.id(), claimed.stamp);
             // A node that cannot be reached may have another session of this client. It may not have been noticed yet
@@ -369,11 +376,10 @@ impl ClientConnector {
     }
 
     /// Returns the kind of session for which a client connects.
-    pub(super) fn wanted(&self, connect: &Connect<'_>) -> RequestedSessionKind {
-        RequestedSessionKind {
-            discard: connect.clean_start,
-            is_transient: self.session_expiry(connect).is_zero(),
-        }
+    pub(super) fn wanted(&self, connect: &Connect<'_>, identity: &Identity) -> RequestedSessionKind {
+        let is_transient = self.session_expiry(connect).is_zero();
+        let user = (!is_transient).then(|| identity.session_user());
+        RequestedSessionKind { discard: connect.clean_start, is_transient, user }
     }
 
     /// Returns the user properties of the CONNACK for an edge node.

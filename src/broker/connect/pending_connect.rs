@@ -7,6 +7,7 @@ use std::task::{Context, Poll, ready};
 
 use super::ClientConnector;
 use super::open::AcceptedConnection;
+use super::session_user::EarlierSession;
 use super::takeover_order::QueuedTakeover;
 use crate::access::Identity;
 use crate::access::method::AuthExchange;
@@ -15,6 +16,7 @@ use crate::broker::auth::{AuthMethodAnswer, ConnectRefused, ProvedIdentity, auth
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::cluster::handover::{ConnectionSuperseded, PendingSession};
+use crate::cluster::sets::RequestedSessionKind;
 use crate::codec;
 use crate::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
 use crate::machine::clock;
@@ -165,8 +167,13 @@ impl ClientConnector {
         }
         self.permissions.check_user_connection_limit(connect, &whole_id, &identity, *peer)?;
         self.check_will(connect, id, &identity, attachment)?;
+        let wanted = match self.check_session_user(&whole_id, &identity, *peer)? {
+            EarlierSession::Permitted => self.wanted(connect, &identity),
+            // Fetch the session as it is, even for a clean start.
+            EarlierSession::OfUnknownUser => RequestedSessionKind::default(),
+        };
         let will = self.permissions.request_will_authorization(connect, &identity, attachment);
-        let (cluster, wanted) = (self.context.cluster().cloned(), self.wanted(connect));
+        let cluster = self.context.cluster().cloned();
         let permit = cluster.as_ref().and_then(|cluster| cluster.handovers.move_permit(&whole_id));
         let ask = move |id: &str| cluster?.handovers.ask_for_session(id, wanted, clock::now());
         let awaited: Option<Wait<ConnectGuards>> = match self.intake.follow(&whole_id, signal) {

@@ -36,13 +36,14 @@ impl SessionInstaller {
             }
             state.note_record_unsaved();
         }
+        let user = installed.as_ref().map(|client| client.lock().record.identity.session_user());
         // This node took the session over without its client connecting. The previous incarnation may have ended before
         // it had spread such sessions over the cluster.
         if let Some(client) = installed.filter(|_| connected != Stamp(claim)) {
             self.sessions.note_adopted(&client);
         }
         if let Some(cluster) = self.context.cluster() {
-            cluster.sets.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), now);
+            cluster.sets.restore_claim(&client, Stamp(claim), connected, Stamp(discard_below), user, now);
             if may_be_behind {
                 cluster.readers.watch(&client);
             }

@@ -8,7 +8,7 @@ use tokio::sync::watch;
 
 use super::Handovers;
 use crate::cluster::membership::Peer;
-use crate::cluster::sets::{OwnClaimResult, RequestedSessionKind};
+use crate::cluster::sets::{Claim, OwnClaimResult, RequestedSessionKind};
 use crate::cluster::wire::handover::HandoverMessage;
 
 /// The error for a connection whose client has opened a newer one.
@@ -117,16 +117,19 @@ impl Handovers {
         now: Instant,
     ) -> OwnClaimResult {
         let (me, discard) = (self.context.me(), wanted.discard);
-        match self.arrivals.take_claim(id, discard) {
-            // Reuses the claim made for the fetch, if it is still valid. It is not if the fetched session belonged to
-            // another user.
-            Some(claimed) if claimed.stamp >= own && self.sets.session_owner(id).is_some() => claimed,
-            _ => {
-                let Written { stamp, replaced, .. } = self.sets.write_claim(id, wanted, false, own, now);
-                let expects_stale_session = !discard && replaced.is_some_and(|winner| winner.replica != me);
-                OwnClaimResult { stamp, expects_stale_session }
-            }
-        }
+        let fetched = self.arrivals.take_claim(id, discard);
+        let is_valid = |claimed: &OwnClaimResult| {
+            let names_user = |it: &Claim| wanted.user.is_none() || it.value.user == wanted.user;
+            claimed.stamp >= own
+                && self.sets.session_owner(id).is_some_and(|it| it.stamp != claimed.stamp || names_user(&it))
+        };
+        // Reuses the claim made for the fetch, unless the fetched session has ended, or now has another user.
+        fetched.filter(is_valid).unwrap_or_else(|| {
+            let Written { stamp, replaced, .. } = self.sets.write_claim(id, wanted, false, own, now);
+            let is_elsewhere = !discard && replaced.is_some_and(|winner| winner.replica != me);
+            let expects_stale_session = is_elsewhere || fetched.is_some_and(|it| it.expects_stale_session);
+            OwnClaimResult { stamp, expects_stale_session }
+        })
     }
 
     /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is

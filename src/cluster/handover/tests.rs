@@ -56,8 +56,8 @@ fn the_claim_decides_what_becomes_of_a_session() {
         other => panic!("{other:?}"),
     };
     let value = ClaimValue { discard_below: Stamp(5), ..ClaimValue::default() };
-    assert_eq!(purpose(checked(value, 4)), ClaimPurpose::Discard);
-    assert_eq!(purpose(checked(value, 5)), ClaimPurpose::Resume);
+    assert_eq!(purpose(checked(value.clone(), 4)), ClaimPurpose::Discard);
+    assert_eq!(purpose(checked(value.clone(), 5)), ClaimPurpose::Resume);
     assert_eq!(purpose(checked(ClaimValue { adopts: true, ..value }, 5)), ClaimPurpose::Keep);
     assert_eq!(departs([Claims(SessionClaims::default())]), Step::End, "it is this node's again");
     let end = Some(claim("b@h", 9));

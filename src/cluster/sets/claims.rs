@@ -8,11 +8,12 @@ use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
 use super::interest::SESSION_CLAIMS_SET;
+use crate::access::SessionUser;
 use crate::machine::clock;
 use crate::thin::CollectBTree;
 
 /// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClaimValue {
     /// Sessions with older claims than this have ended. There has been a clean start since, or the session has
     /// continued elsewhere and has ended.
@@ -28,15 +29,19 @@ pub struct ClaimValue {
     pub connected: Stamp,
     /// Whether the session ends with its connection.
     pub is_transient: bool,
+    /// The user of a persistent session. `None` if the claiming node did not know it: then only the session can tell.
+    pub user: Option<SessionUser>,
 }
 
 /// The kind of session for which a client connects.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct RequestedSessionKind {
     /// Whether the client's earlier sessions end.
     pub discard: bool,
     /// Whether the session ends with its connection.
     pub is_transient: bool,
+    /// The client's user, if the session is persistent.
+    pub user: Option<SessionUser>,
 }
 
 impl ClaimValue {
@@ -48,13 +53,9 @@ impl ClaimValue {
         let (adopts, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
         let (cancel_wills_below, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
         let (connected, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
-        ClaimValue {
-            discard_below,
-            adopts,
-            cancel_wills_below,
-            connected,
-            is_transient: rest.first() == Some(&1),
-        }
+        let (is_transient, rest) = postcard::take_from_bytes(rest).unwrap_or_default();
+        let (user, _) = postcard::take_from_bytes(rest).unwrap_or_default();
+        ClaimValue { discard_below, adopts, cancel_wills_below, connected, is_transient, user }
     }
 
     /// Returns the content of a claim that is made at the time `at` and ends all older sessions. `former` is the last
@@ -157,7 +158,7 @@ impl ReplicatedSets {
     pub(crate) fn write_claim(
         &self,
         id: &str,
-        RequestedSessionKind { discard, is_transient }: RequestedSessionKind,
+        RequestedSessionKind { discard, is_transient, user }: RequestedSessionKind,
         waits: bool,
         own: Stamp,
         now: Instant,
@@ -173,13 +174,16 @@ impl ReplicatedSets {
             // If no node is known to have the session, there is nothing to wait for.
             let is_let_in = !waits || !is_elsewhere;
             // Other nodes need the claim at once if they have the session, or would not know where to fetch it.
-            let is_urgent = is_elsewhere || !is_transient && owner.is_none_or(|it| it.value.is_transient);
+            let persistent = owner.filter(|it| !it.value.is_transient);
+            let is_urgent = is_elsewhere || !is_transient && persistent.is_none();
+            // A session that is only being fetched still belongs to its former user.
+            let user = persistent.filter(|_| waits && !discard).map_or(user, |it| it.value.user);
             let value = match (discard, former) {
                 (true, former) => ClaimValue::discarding_older_sessions(former.as_ref(), at, is_let_in),
                 (false, Some(former)) => ClaimValue { adopts: false, ..former.value },
                 (false, None) => ClaimValue::default(),
             };
-            let (value, node) = (ClaimValue { is_transient, ..value }.write(), &mut replication.node);
+            let (value, node) = (ClaimValue { is_transient, user, ..value }.write(), &mut replication.node);
             let written = node.lazily(|it| it.write(SESSION_CLAIMS_SET, key, &value, at.ms(), now));
             if is_urgent {
                 node.release_gathered(SESSION_CLAIMS_SET);
@@ -213,13 +217,38 @@ impl ReplicatedSets {
     /// the claim of its client's last CONNECT. The new stamp is as low as possible, so a node to which the client
     /// connects wins.
     pub(in crate::cluster) fn reclaim(&self, id: &str, own: Stamp, connected: Stamp, now: Instant) -> Stamp {
+        self.reclaim_with(id, own, now, |former| ClaimValue { adopts: true, connected, ..former })
+    }
+
+    /// Like [`ReplicatedSets::reclaim`], for a persistent session of `user` whose claim names another user or none. Returns
+    /// `None` if the claim is right, or another node has claimed the session.
+    pub fn correct_claimed_user(
+        &self,
+        id: &str,
+        own: Stamp,
+        connected: Stamp,
+        user: SessionUser,
+        now: Instant,
+    ) -> Option<Stamp> {
+        let (user, me) = (Some(user), self.context.me());
+        self.session_owner(id).filter(|it| it.owner == me && it.value.user != user)?;
+        let correct = |former| ClaimValue { adopts: true, connected, is_transient: false, user, ..former };
+        Some(self.reclaim_with(id, own, now, correct))
+    }
+
+    fn reclaim_with(
+        &self,
+        id: &str,
+        own: Stamp,
+        now: Instant,
+        change: impl FnOnce(ClaimValue) -> ClaimValue,
+    ) -> Stamp {
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
             let former = node.latest(SESSION_CLAIMS_SET, key).map(|latest| Claim::of(&latest));
             let stamp =
                 Stamp(former.as_ref().map_or(own, |former| former.stamp.max(own)).0.saturating_add(1));
-            let value =
-                ClaimValue { adopts: true, connected, ..former.map(|it| it.value).unwrap_or_default() };
+            let value = change(former.map(|it| it.value).unwrap_or_default());
             node.restore(SESSION_CLAIMS_SET, key, Some(&value.write()), stamp, now);
             stamp
         })
@@ -240,11 +269,17 @@ impl ReplicatedSets {
         claim: Stamp,
         connected: Stamp,
         discard_below: Stamp,
+        user: Option<SessionUser>,
         now: Instant,
     ) {
-        let value =
-            ClaimValue { discard_below, adopts: connected != claim, connected, ..ClaimValue::default() }
-                .write();
+        let value = ClaimValue {
+            discard_below,
+            adopts: connected != claim,
+            connected,
+            user,
+            ..ClaimValue::default()
+        }
+        .write();
         self.with_replication(now, |replication| {
             replication.node.restore(SESSION_CLAIMS_SET, id.as_bytes(), Some(&value), claim, now);
         });
@@ -276,6 +311,11 @@ impl ReplicatedSets {
     /// Returns the newest claim on a session, unless it was taken back.
     pub(in crate::cluster) fn session_owner(&self, id: &str) -> Option<Claim> {
         self.node().winner(SESSION_CLAIMS_SET, id.as_bytes()).map(|winner| Claim::of(&winner))
+    }
+
+    /// Returns the newest claim on a session, if the session is persistent. Do not call this while a client is locked.
+    pub fn persistent_claim(&self, id: &str) -> Option<ClaimValue> {
+        self.session_owner(id).map(|claim| claim.value).filter(|it| !it.is_transient)
     }
 
     /// Returns whether another node owns a session. Do not call this while a client is locked.

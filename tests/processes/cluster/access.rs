@@ -9,7 +9,7 @@ use rumormq::codec::packet::{Connect, Packet, Properties, Publish, Will};
 use rumormq::topic::Topic;
 use support::client::{Client, Q0, Q1, ack, lasting, options, publish, subscribe, tcp};
 use support::directory::Directory;
-use support::processes::{Launch, PATIENCE, Process, awaits, start_cluster_with};
+use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, start_cluster_with};
 
 use crate::cluster::leave::{http, rumormq};
 
@@ -76,6 +76,15 @@ fn a_session_moves_only_for_its_own_user() {
     x.waits();
     x.disconnects();
     publisher.publishes(publish(2, Q1, "a/2", "two"));
+    for (node, clean_start) in [(0, false), (0, true), (1, false), (1, true)] {
+        Client::start(nodes[node].mqtt_addr(), Connect { clean_start, ..bob() }).gets("CONNACK 0x85");
+        nodes[node].logs(&["client refused", "user=bob", "session_user=alice", "rumormq kick"]);
+    }
+    let mut x = open(&nodes[0], alice(), true);
+    receives(&mut x, &["a/2 two"]);
+    Client::start(nodes[1].mqtt_addr(), bob()).gets("CONNACK 0x85");
+    x.waits();
+    assert_eq!(rumormq(&["kick", "x", "--http", &http(&nodes[1])]).0, Some(0));
     let mut stranger = open(&nodes[0], bob(), false);
     stranger.waits();
     stranger.subscribes(&[("b/#", options(Q1)), ("a/#", options(Q1))], "0x01 0x87");
@@ -140,10 +149,11 @@ fn a_session_of_another_user_beyond_a_partition_is_not_joined() {
     let Some(nodes) = crate::cluster::p5_partitions::hosts_with::<2>(launch) else { return };
     let [(_, n1), (host, n2)] = &nodes[..] else { panic!("two nodes") };
     let bob = || as_user("bob", "b-secret", lasting("x", 1000));
-    let mut x = open(n1, bob(), false);
-    x.subscribes(&[("b/#", options(Q1))], "0x01");
-    x.disconnects();
     host.isolate();
+    let mut x = open(n1, bob(), false);
+    x.sends(Packet::Subscribe(subscribe(1, &[("b/#", options(Q1))])));
+    assert!(matches!(x.frame().expect("an answer").packet(), Packet::SubAck(_)));
+    x.disconnects();
     let mut alice = open(n2, as_user("alice", "a-secret", lasting("x", 1000)), false);
     alice.subscribes(&[("a/#", options(Q1)), ("b/#", options(Q1))], "0x01 0x01");
     alice.disconnects();
@@ -266,4 +276,50 @@ fn a_user_that_is_deleted_from_the_password_file_is_disconnected() {
         files.users(&[("alice", "a-secret")]);
         node.hang_up();
     });
+}
+
+#[test]
+fn a_session_keeps_its_user_through_a_restart_and_an_import() {
+    let files = Directory::new("session-user");
+    let users = files.users(&[("alice", "a-secret"), ("bob", "b-secret")]);
+    let launch = |launch: Launch| {
+        let data = files.path(launch.name());
+        launch.flag("--password-file", &users).flag("--data-dir", &data)
+    };
+    let alice = || as_user("alice", "a-secret", lasting("x", 1000));
+    let bob = || as_user("bob", "b-secret", Connect { clean_start: true, ..lasting("x", 0) });
+    let mut old = launch(Launch::new("old")).start();
+    let mut x = open(&old, alice(), false);
+    x.subscribes(&[("a", options(Q1))], "0x01");
+    x.disconnects();
+    open(&old, as_user("alice", "a-secret", lasting("p", 0)), false).publishes(publish(1, Q1, "a", "one"));
+    old.kill();
+    old.restart();
+    Client::start(old.mqtt_addr(), bob()).gets("CONNACK 0x85");
+    let (nodes, backup) = (start_cluster_with(2, launch), files.path("backup"));
+    assert_eq!(rumormq(&["export", &backup, "--http", &http(&old)]).0, Some(0));
+    assert_eq!(rumormq(&["import", "backup", &backup, "--http", &http(&nodes[0])]).0, Some(0));
+    await_converged(&[&nodes[0], &nodes[1]]);
+    for node in [1, 0, 1] {
+        Client::start(nodes[node].mqtt_addr(), bob()).gets("CONNACK 0x85");
+    }
+    receives(&mut open(&nodes[0], alice(), true), &["a one"]);
+}
+
+#[test]
+fn a_device_that_gets_a_password_keeps_its_anonymous_session() {
+    let files = Directory::new("anonymous-session");
+    let users = files.users(&[("alice", "a-secret")]);
+    let nodes = start_cluster_with(2, |launch| {
+        launch.flag("--password-file", &users).flag("--allow-anonymous", "true")
+    });
+    let mut x = open(&nodes[0], lasting("x", 1000), false);
+    x.subscribes(&[("a", options(Q1))], "0x01");
+    x.disconnects();
+    open(&nodes[0], lasting("p", 0), false).publishes(publish(1, Q1, "a", "one"));
+    let mut x = open(&nodes[1], as_user("alice", "a-secret", lasting("x", 1000)), true);
+    receives(&mut x, &["a one"]);
+    await_converged(&[&nodes[0], &nodes[1]]);
+    Client::start(nodes[0].mqtt_addr(), lasting("x", 1000)).gets("CONNACK 0x85");
+    x.waits();
 }

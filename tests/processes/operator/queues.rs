@@ -130,7 +130,7 @@ fn a_forgotten_queue_meets_its_own_limit_first() {
 }
 
 #[test]
-fn the_last_node_does_not_leave_while_messages_wait_and_another_user_ends_none_silently() {
+fn the_last_node_does_not_leave_while_messages_wait_and_another_user_ends_none() {
     let files = Directory::new("queues-last");
     let users = files.users(&[("alice", "secret"), ("bob", "secret")]);
     let node = Launch::new("n1").flag("--password-file", &users).flag("--allow-anonymous", "true").start();
@@ -138,8 +138,8 @@ fn the_last_node_does_not_leave_while_messages_wait_and_another_user_ends_none_s
     worker(&node, of("alice"), "jobs/#").disconnects();
     post(&node, &["a"]);
     assert_eq!(node.post("/api/v1/leave"), 409);
-    Client::start(node.mqtt_addr(), of("bob")).gets("CONNACK 0x00");
-    awaits("it is announced", PATIENCE, || node.metric("messages_lost_total", &["other_user"]) == 1.0);
+    Client::start(node.mqtt_addr(), of("bob")).gets("CONNACK 0x85");
+    assert_eq!(node.post("/api/v1/leave"), 409);
 }
 
 #[test]

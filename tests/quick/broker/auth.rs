@@ -186,12 +186,17 @@ fn a_session_is_not_handed_to_another_user() {
     let mut alice = node.connect_with(as_user(lasting("c", 100), "alice", "a-secret"));
     alice.subscribes(&[("a", options(Q1))], "0x01");
     alice.disconnects();
-    let mut bob = node.start_connect(as_user(lasting("c", 100), "bob", "b-secret"));
-    bob.gets("CONNACK 0x00");
-    bob.publishes(publish(1, Q1, "a", "x"));
-    bob.disconnects();
-    let mut bob = node.start_connect(as_user(lasting("c", 100), "bob", "b-secret"));
-    bob.gets("CONNACK 0x00 present");
+    node.connect_with(as_user(connect("p"), "bob", "b-secret")).publishes(publish(1, Q1, "a", "x"));
+    for wanted in [lasting("c", 100), connect("c")] {
+        let mut bob = node.start_connect(as_user(wanted, "bob", "b-secret"));
+        bob.gets("CONNACK 0x85");
+        bob.is_closed();
+    }
+    let mut alice = node.start_connect(as_user(lasting("c", 100), "alice", "a-secret"));
+    alice.gets("CONNACK 0x00 present");
+    alice.gets("PUBLISH 1 q1 a x");
+    node.start_connect(as_user(connect("c"), "bob", "b-secret")).gets("CONNACK 0x85");
+    alice.waits();
 }
 
 /// A client that uses an independent library for SCRAM.

@@ -179,8 +179,8 @@ impl<'a> MosquittoStateConverter<'a> {
             let has_name = listener.has_names && !client.username.is_empty() && !is_doubtful;
             if is_doubtful && bridge.is_none() {
                 to.say(format_args!(
-                    "the session of {id:?} is taken to be anonymous, but may be one of {:?}: Mosquitto writes both alike. If so, \
-                     its client begins a new session, and the node reports that",
+                    "the session of {id:?} is taken to be anonymous, but may be one of {:?}: Mosquitto writes both alike. It \
+                     belongs to the first user that connects with its identifier",
                     client.username));
             }
             session.expiry = Duration::from_secs(client.expiry_secs.into()).min(max_expiry);
