@@ -16,6 +16,7 @@ use super::saver::UnsyncedMark;
 use crate::broker::Broker;
 use crate::cluster::{Cluster, wakeups};
 use crate::config::Config;
+use crate::custody::saver::DISK_HANGS_AFTER;
 use crate::machine::clock;
 use crate::machine::spawn;
 use crate::store::LastIncarnationState;
@@ -205,7 +206,7 @@ impl IdentityWriter {
         let lacks_stored_state = self.lacks_stored_state.clone();
         async move {
             while lacks_stored_state.load(Ordering::Acquire) {
-                if broker.storage.stored(IDENTITY_CHANGE_CHECK_EVERY).await {
+                if broker.storage.stored(2 * DISK_HANGS_AFTER).await {
                     lacks_stored_state.store(false, Ordering::Release);
                     cluster.transport.note_identity_file_outdated();
                 } else {
