@@ -70,7 +70,7 @@ spec:
       containers:
         - name: rumormq
           # Put your registry before it. With the tag `latest`, every start of a pod could bring another version.
-          image: rumormq:0.1.4
+          image: rumormq:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - run

@@ -42,7 +42,7 @@ fn start_mixed(command: &str) -> [Process; 3] {
     let old = launch("n2").command(command).join(one.cluster_addr()).start();
     let three = launch("n3").join(old.cluster_addr()).start();
     await_converged(&[&one, &old, &three]);
-    assert!(one.has_logged(&["link up", "n2@", "protocol=8"]));
+    assert!(one.has_logged(&["link up", "n2@", "protocol=9"]));
     [one, old, three]
 }
 
