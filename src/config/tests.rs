@@ -308,8 +308,8 @@ fn errors_name_where_the_value_stands_and_what_it_should_be() {
         ),
         (
             "join",
-            "a:1,b",
-            "\"b\" is not of the form HOST:PORT, such as node1.example.org:7883 or [2001:db8::1]:7883",
+            "a:1,b:",
+            "\"b:\" is not of the form HOST:PORT, such as node1.example.org:7883 or [2001:db8::1]:7883",
         ),
         (
             "advertise_http",

@@ -63,7 +63,7 @@ pub(super) fn warn_of_own_access_decisions(broker: &Broker) {
         tracing::warn!(
             count,
             ?first,
-            "this node has run alone, and with --join its users, operators and configuration count for the whole cluster: review them; an invitation leaves them out"
+            "this node has run alone, and with --join its users, operators and configuration count for the whole cluster: check them; an invitation leaves them out"
         );
     }
 }

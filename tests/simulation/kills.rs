@@ -170,7 +170,7 @@ fn a_single_node_keeps_queued_retained_and_delayed_messages() {
 #[test]
 fn a_power_cut_loses_what_a_slow_disk_has_not_synced_and_a_kill_does_not() {
     isolated(|seed| {
-        let script = &mut Script::new(seed, 1, |_| {});
+        let script = &mut Script::new(seed, 1, |config| config.fsync = rumormq::config::Fsync::Interval);
         sleeper(script, 1, "sleeper", "t");
         let mut survivors = |end: fn(&mut Script)| {
             script.nodes.world.disk(1).slowness = 2000;

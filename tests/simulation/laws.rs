@@ -200,7 +200,8 @@ fn a_read_that_fails_is_repeated_or_made_up_for_by_the_keeper() {
 #[test]
 fn a_sync_that_fails_is_repeated() {
     isolated(|seed| {
-        let script = &mut Script::new(seed, 1, |_| {});
+        // By default, the publisher would be disconnected without its acknowledgement.
+        let script = &mut Script::new(seed, 1, |config| config.fsync = rumormq::config::Fsync::Interval);
         leave_session(script, 1, "c", "a");
         for from in [0, 1000] {
             publish(script, 1, "a", from..from + 999);

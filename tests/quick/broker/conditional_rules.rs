@@ -17,7 +17,11 @@ const INSIDE: &str = "10.1.2.3";
 const OUTSIDE: &str = "192.0.2.7";
 
 fn access(rules: &str) -> AccessConfig {
-    AccessConfig { acl: Some(Arc::new(Acl::parse(rules).expect("rules"))), ..AccessConfig::default() }
+    AccessConfig {
+        acl: Some(Arc::new(Acl::parse(rules).expect("rules"))),
+        allow_anonymous: true,
+        ..AccessConfig::default()
+    }
 }
 
 /// Starts a node whose clients come through a proxy, which names their addresses.

@@ -218,7 +218,7 @@ fn a_will_replaces_its_shorter_birth_in_a_full_store() {
     client.subscribes(&[("a", options(Q0))], "0x00");
     client.gets("PUBLISH q0 a [60 bytes] retain");
     // The store is beyond its limit now, and a value that is no larger still fits.
-    client.publishes(retained("a", &"1".repeat(60)));
+    node.connect("p").publishes(retained("a", &"1".repeat(60)));
 }
 
 #[test]

@@ -133,11 +133,10 @@ fn a_session_belongs_to_its_mountpoint() {
     let mut same = answer(Transport::Wss);
     same.gets("CONNACK 0x00 present");
     let mut other = answer(Transport::Tcp);
-    other.gets("CONNACK 0x00");
-    same.gets("DISCONNECT 0x8e");
+    other.gets("CONNACK 0x85");
     let mut publisher = listening.connect(Transport::Tcp, connect("publisher"));
-    publisher.publishes(publish(1, Q1, "t/x", "for nobody"));
-    other.waits();
+    publisher.publishes(publish(1, Q1, "t/x", "m"));
+    same.gets("PUBLISH 1 q1 x m");
 }
 
 #[test]

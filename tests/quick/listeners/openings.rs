@@ -62,8 +62,9 @@ fn connections_of_all_listeners_are_counted() {
     wss.disconnects();
     listening.node.awaits("the place is free", || {
         let mut next = Client::start(listening.address(Transport::Tcp), connect("next"));
-        let answer = next.frame().expect("an answer");
-        matches!(answer.packet(), Packet::ConnAck(ConnAck { reason: ReasonCode::Success, .. }))
+        next.frame().is_some_and(|it| {
+            matches!(it.packet(), Packet::ConnAck(ConnAck { reason: ReasonCode::Success, .. }))
+        })
     });
     drop((tcp, ws));
 }

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use support::directory::Directory;
-use support::processes::{Launch, Process, start_cluster};
+use support::processes::{Launch, Process, start_cluster_with};
 
 use super::{add_operator, apply, run, says};
 
@@ -20,7 +20,9 @@ fn text(node: &Process) -> String {
 #[test]
 #[ignore = "slow"]
 fn a_wrong_apply_is_announced_traced_to_its_operator_and_undone_on_any_node() {
-    let (directory, nodes) = (Directory::new("team-rollback"), start_cluster(2));
+    let directory = Directory::new("team-rollback");
+    let own_rules = directory.write("own-rules", "");
+    let nodes = start_cluster_with(2, |launch| launch.flag("--acl-file", &own_rules));
     let (token, grant) = (
         directory.write("token", &add_operator(&nodes[0], "ada", &["--role", "admin"])),
         directory.write("grant", GRANT),
@@ -50,7 +52,7 @@ fn a_wrong_apply_is_announced_traced_to_its_operator_and_undone_on_any_node() {
 fn the_last_50_revisions_outlive_a_restart_and_can_be_compared_and_restored() {
     let directory = Directory::new("team-revisions");
     let mut node = Launch::new("n1").flag("--data-dir", &directory.path("data")).start();
-    apply(&node, RULES);
+    apply(&node, GRANT);
     says(&node, &["rollback"]);
     assert_eq!(text(&node).trim(), "", "before the first revision there was none");
     (1..=52).for_each(|number| apply(&node, &format!("[limits]\nmax_bans = {number}\n")));
@@ -70,17 +72,20 @@ fn the_last_50_revisions_outlive_a_restart_and_can_be_compared_and_restored() {
 #[test]
 fn on_a_terminal_a_removal_needs_a_yes() {
     let (directory, node) = (Directory::new("team-terminal"), Launch::new("n1").start());
-    apply(&node, RULES);
+    apply(&node, GRANT);
     for (typed, keeps) in [("\n", true), ("y\n", false)] {
         let keyboard = openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).expect("a terminal");
         grantpt(&keyboard).and_then(|()| unlockpt(&keyboard)).expect("a terminal");
         let name = ptsname(&keyboard, Vec::new()).expect("a name").into_string().expect("text");
         let terminal = || File::options().read(true).write(true).open(&name).expect("it opens");
         let (mut command, mut keyboard) = (Command::new(env!("CARGO_BIN_EXE_rumormq")), File::from(keyboard));
-        command.args(["apply", &directory.write("grant", GRANT), "--http", &node.http_addr().to_string()]);
+        command.args(["apply", &directory.write("rules", RULES), "--http", &node.http_addr().to_string()]);
         let mut child =
             command.stdin(terminal()).stdout(terminal()).stderr(terminal()).spawn().expect("it starts");
         keyboard.write_all(typed.as_bytes()).expect("typed");
-        assert_eq!((!child.wait().expect("it ends").success(), text(&node).contains("acl")), (keeps, keeps));
+        assert_eq!(
+            (!child.wait().expect("it ends").success(), text(&node).contains("grant")),
+            (keeps, keeps)
+        );
     }
 }
