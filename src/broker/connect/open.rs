@@ -155,7 +155,7 @@ impl ClientConnector {
             } else if let Some(user) = other_user(&whole_id, &state, &identity) {
                 drop(state);
                 let refused = self.refuse_other_user(&whole_id, &user, &identity, attachment.peer);
-                self.correct_claim(&client, user);
+                self.correct_claim(&client, &user);
                 return Err(refused);
             } else if state.epoch > 0 && (connect.clean_start || state.record.expiry.is_zero() || is_new_edge)
             {
@@ -378,7 +378,7 @@ impl ClientConnector {
     /// Returns the kind of session for which a client connects.
     pub(super) fn wanted(&self, connect: &Connect<'_>, identity: &Identity) -> RequestedSessionKind {
         let is_transient = self.session_expiry(connect).is_zero();
-        let user = (!is_transient).then(|| identity.session_user());
+        let user = Some(identity.session_user());
         RequestedSessionKind { discard: connect.clean_start, is_transient, user }
     }
 

@@ -38,7 +38,9 @@ impl ClientConnector {
         let other = match here {
             Some(client) => other_user(id, &client.lock(), identity),
             None => {
-                match cluster.and_then(|it| it.sets.persistent_claim(id)).filter(|_| is_checked(id, identity))
+                match cluster
+                    .and_then(|it| it.sets.persistent_claim(id))
+                    .filter(|_| edge_name(id).is_none() && !identity.is_internal_client())
                 {
                     Some(claim) if claim.user.is_none() => return Ok(EarlierSession::OfUnknownUser),
                     claim => claim.and_then(|it| it.user).filter(|it| !it.admits(&identity.session_user())),
@@ -52,13 +54,12 @@ impl ClientConnector {
 
     /// Names the user in the claim of a session that was fetched for another user's client, so that no node fetches it for
     /// that client again. `client` must not be locked.
-    pub(super) fn correct_claim(&self, client: &Arc<Client>, user: SessionUser) {
-        let (own, connected) = (client.last_claim(), client.lock().connected(client));
-        let sets = self.context.cluster().map(|cluster| &cluster.sets);
-        if let Some(claim) =
-            sets.and_then(|it| it.correct_claimed_user(client.id(), own, connected, user, clock::now()))
-        {
-            client.set_claim(claim);
+    pub(super) fn correct_claim(&self, client: &Arc<Client>, user: &SessionUser) {
+        let (id, Some(cluster)) = (client.id(), self.context.cluster()) else { return };
+        let claimed = cluster.sets.persistent_claim(id).and_then(|it| it.user);
+        if claimed.as_ref() != Some(user) && !cluster.sets.is_owned_elsewhere(id) {
+            let connected = client.lock().connected(client);
+            client.set_claim(cluster.sets.reclaim(id, client.last_claim(), connected, clock::now()));
             client.lock().note_record_unsaved();
         }
     }
@@ -88,14 +89,6 @@ impl ClientConnector {
 
 /// Returns the user of a session, if it is persistent, and a client with this identity may not have it.
 pub(super) fn other_user(id: &str, state: &ClientState, identity: &Identity) -> Option<SessionUser> {
-    let record = &state.record;
-    let is_protected =
-        state.epoch > 0 && !record.ended && !record.expiry.is_zero() && record.identity != *identity;
-    let user = (is_protected && is_checked(id, identity)).then(|| record.identity.session_user())?;
-    (!user.admits(&identity.session_user())).then_some(user)
-}
-
-/// Returns whether other clients can have this client's identifier. Those of edges and of the node's own parts are reserved.
-fn is_checked(id: &str, identity: &Identity) -> bool {
-    edge_name(id).is_none() && !identity.is_internal_client()
+    let is_other = state.epoch > 0 && state.record.identity != *identity;
+    is_other.then(|| state.record.protected_user(id))?.filter(|user| !user.admits(&identity.session_user()))
 }

@@ -242,8 +242,8 @@ impl BrokerContext {
     pub fn note_refused(&self, client: &str, peer: Option<SocketAddr>, code: ReasonCode) {
         let advice = match code {
             ReasonCode::ClientIdentifierNotValid => {
-                "its client identifier is longer than max_client_id_len, has a control character, begins with $bridge/ or $mount/, or is \
-                 empty though it asks for a persistent session or assign_client_ids is off"
+                "its client identifier is longer than max_client_id_len, has a control character, begins with $bridge/ or $mount/, belongs \
+                 to another user, or is empty though it asks for a persistent session or assign_client_ids is off"
             }
             ReasonCode::TopicNameInvalid => "the topic of its will has a wildcard or a control character",
             ReasonCode::PacketTooLarge => "raise max_connect_size, or have it accept larger packets",

@@ -11,6 +11,7 @@ use std::time::Instant;
 
 use rumormq_gossip::{Entry, IncarnationId, Stamp};
 
+use crate::access::SessionUser;
 use crate::broker::Broker;
 use crate::broker::client::Handled;
 use crate::broker::context::FlushAndMetricsBatch;
@@ -165,6 +166,10 @@ impl SessionHost for ClusterHost {
     fn is_persistent(&self, id: &str) -> bool {
         let client = self.0.upgrade().and_then(|broker| broker.sessions.find(id));
         client.is_some_and(|client| !client.lock().record.expiry.is_zero())
+    }
+
+    fn session_user(&self, id: &str) -> Option<SessionUser> {
+        self.0.upgrade()?.sessions.find(id)?.lock().record.protected_user(id)
     }
 
     fn set_claim(&self, id: &str, claim: Stamp) {

@@ -7,6 +7,7 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::ClusterHost;
+use crate::access::SessionUser;
 use crate::broker::Broker;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::HeldReplicas;
@@ -77,6 +78,10 @@ impl ReplicaHost for ClusterHost {
 
     fn replicated(&self, client: &str) -> Vec<ReplicatedSession> {
         self.with_replicas(|kept| kept.replicated(client))
+    }
+
+    fn replicated_user(&self, replica: ReplicaNumber, client: &str) -> Option<SessionUser> {
+        self.with_replicas(|kept| kept.get(replica)?.session_user(client))
     }
 
     fn replicated_clients(&self, replica: ReplicaNumber, max: usize) -> Vec<Box<str>> {

@@ -338,8 +338,11 @@ impl BrokerStorage {
             }
         };
         if let Some(mut record) = record {
-            let claim =
-                self.context.cluster().map(|cluster| cluster.sets.sessions_discarded_below(client.id()));
+            let claim = self.context.cluster().map(|cluster| {
+                cluster.sets.sessions_discarded_below(client.id(), || {
+                    client.lock().record.protected_user(client.id())
+                })
+            });
             record.0.discard_below = claim.unwrap_or_default().0;
             record.0.exclusive = self.routing.exclusive_of(client);
             changes.put(SESSION_HEADERS_TABLE, &session.to_be_bytes(), write(&record));

@@ -11,6 +11,8 @@ use super::owed_retained::PendingRetainedDeliveries;
 use super::readings::SessionReplays;
 use super::timers::TimerKey;
 use crate::access::Identity;
+use crate::access::SessionUser;
+use crate::access::edge::edge_name;
 use crate::backlog::{BacklogRemovalReason, LossReason};
 use crate::codec::packet::{ProtocolVersion, Will};
 use crate::custody::NodePhase;
@@ -146,6 +148,13 @@ impl SessionRecord {
     /// Returns whether the session is here: it has not ended, and it is not on its way to another node.
     pub fn is_here(&self) -> bool {
         !self.ended && !self.shipped
+    }
+
+    /// Returns the session's user if other users may neither continue nor end it: it is persistent, and other clients
+    /// can have its identifier `id`. Those of edges and of the node's own parts are reserved.
+    pub fn protected_user(&self, id: &str) -> Option<SessionUser> {
+        let is_reserved = edge_name(id).is_some() || self.identity.is_internal_client();
+        (!self.ended && !self.expiry.is_zero() && !is_reserved).then(|| self.identity.session_user())
     }
 
     /// Classifies messages that the session drops as lost, or only possibly lost. A replica may be outdated. Another node may have them too while

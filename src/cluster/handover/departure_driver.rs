@@ -214,7 +214,8 @@ impl SessionSendDriver<'_> {
         {
             let _ = timeout(self.snapshot_step_timeout(), handled).await;
         }
-        let owner = self.handovers.sets.owner_elsewhere(self.id);
+        let user = || self.handovers.context.host.session_user(self.id);
+        let owner = self.handovers.sets.owner_elsewhere(self.id).map(|claim| claim.applied_to(user));
         let own = self.handovers.context.host.session_claim(self.id);
         let end = own.filter(|_| owner.is_none()).and_then(|own| self.handovers.sets.end_of(self.id, own));
         let (connected, is_connected) = self.handovers.context.host.connection(self.id).unwrap_or_default();

@@ -16,9 +16,9 @@ pub type IsJudged = Arc<dyn Fn(ReplicaNumber) -> bool + Send + Sync>;
 impl Handovers {
     /// Continues a session from its replica if its node cannot be reached, or merges the replica into the session here.
     pub(in crate::cluster) fn revive(&self, client: &str) {
-        if let Some(replicated) = self.context.session_replica_of_down_node(client)
-            && self.sets.sessions_discarded_below(client) <= replicated.claim
-        {
+        let Some(replicated) = self.context.session_replica_of_down_node(client) else { return };
+        let user = || self.context.host.replicated_user(replicated.replica, client);
+        if self.sets.sessions_discarded_below(client, user) <= replicated.claim {
             self.context.restore_session_from_replica(&replicated, replicated.claim, client);
         }
     }

@@ -384,5 +384,6 @@ impl Handovers {
 /// claim, and [asks for the replica](super::replicas) itself.
 fn claim_of_replica_to_offer(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
     let replicated = context.session_replica_of_down_node(id)?;
+    let claim = claim.clone().applied_to(|| context.host.replicated_user(replicated.replica, id));
     (claim.stamp > replicated.claim && !claim.discards(replicated.claim)).then_some(replicated.claim)
 }

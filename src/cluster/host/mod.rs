@@ -15,6 +15,7 @@ use std::time::Instant;
 use rumormq_gossip::{Entry, IncarnationId, Stamp};
 use tokio::sync::oneshot;
 
+use crate::access::SessionUser;
 use crate::cluster::wire::GroupRebalanceMessage;
 use crate::cluster::wire::forward::ForwardRecipients;
 use crate::custody::SessionCatchUpRange;
@@ -124,6 +125,9 @@ pub trait SessionHost {
 
     /// Returns whether a client has a session here that outlasts its connection.
     fn is_persistent(&self, id: &str) -> bool;
+
+    /// Returns the user of a client's session here, if other users may not end it.
+    fn session_user(&self, id: &str) -> Option<SessionUser>;
 
     /// Notes that this node has claimed a session again.
     fn set_claim(&self, id: &str, claim: Stamp);

@@ -7,6 +7,7 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::MalformedSession;
+use crate::access::SessionUser;
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::wire::custody::PublishedWill;
 use crate::custody::{
@@ -65,6 +66,10 @@ pub trait ReplicaHost {
 
     /// Returns the replicas that have a session of this client. It takes no lock but that of the replicas.
     fn replicated(&self, client: &str) -> Vec<ReplicatedSession>;
+
+    /// Returns the user of a client's session in a replica, if other users may not end it. It takes no lock but that of
+    /// the replicas.
+    fn replicated_user(&self, replica: ReplicaNumber, client: &str) -> Option<SessionUser>;
 
     /// Returns at most `max` clients whose sessions a replica has.
     fn replicated_clients(&self, replica: ReplicaNumber, max: usize) -> Vec<Box<str>>;

@@ -92,10 +92,9 @@ pub(super) fn unmoved_sessions(
     let mut claims = claims_of(sets, &context.roster().starts_of(of));
     claims.retain(|client, _| {
         context.host.is_persistent(client)
-            && context
-                .host
-                .session_claim(client)
-                .is_some_and(|own| own >= sets.sessions_discarded_below(client))
+            && context.host.session_claim(client).is_some_and(|own| {
+                own >= sets.sessions_discarded_below(client, || context.host.session_user(client))
+            })
     });
     UnmovedSessions(claims.iter().map(|(client, claim)| claim_digest(client, *claim)).collect_set())
 }

@@ -43,7 +43,9 @@ impl Replicas {
             else {
                 continue;
             };
-            if self.sets.sessions_discarded_below(&client) > replicated.claim {
+            if self.sets.sessions_discarded_below(&client, || host.replicated_user(replica.id, &client))
+                > replicated.claim
+            {
                 host.drop_replicated_session(replica.id, &client);
                 continue;
             }

@@ -29,7 +29,8 @@ pub struct ClaimValue {
     pub connected: Stamp,
     /// Whether the session ends with its connection.
     pub is_transient: bool,
-    /// The user of a persistent session. `None` if the claiming node did not know it: then only the session can tell.
+    /// The session's user. `discard_below` ends no persistent session that this user may not have. `None` if the
+    /// claiming node did not know the user: then only the session can tell.
     pub user: Option<SessionUser>,
 }
 
@@ -40,7 +41,7 @@ pub struct RequestedSessionKind {
     pub discard: bool,
     /// Whether the session ends with its connection.
     pub is_transient: bool,
-    /// The client's user, if the session is persistent.
+    /// The client's user, unless the session is only fetched to learn its user.
     pub user: Option<SessionUser>,
 }
 
@@ -71,6 +72,13 @@ impl ClaimValue {
         let former = former.map_or(Stamp(0), |former| former.value.cancel_wills_below);
         let cancel_wills_below = if is_let_in { discard_below } else { former };
         ClaimValue { discard_below, cancel_wills_below, ..ClaimValue::default() }
+    }
+
+    /// Returns the content for a claim of `user` that follows this one. It does not take over another user's clean start.
+    fn continued_by(self, user: Option<SessionUser>) -> ClaimValue {
+        let is_other = self.user.is_some() && user.is_some() && self.user != user;
+        let discard_below = if is_other { Stamp::default() } else { self.discard_below };
+        ClaimValue { discard_below, user, ..self }
     }
 
     /// Encodes the content. Writing to memory does not fail.
@@ -116,6 +124,16 @@ impl Claim {
         own > Stamp::default() && own < self.value.discard_below
     }
 
+    /// Returns the claim as it applies to an older session. `user` returns that session's user, if it is persistent.
+    /// A node that did not know of the session, as in a partition, may have let another user make a clean start.
+    pub(crate) fn applied_to(mut self, user: impl FnOnce() -> Option<SessionUser>) -> Claim {
+        let by = self.value.user.as_ref().filter(|_| self.value.discard_below > Stamp::default());
+        if by.is_some_and(|by| user().is_some_and(|user| !user.admits(by))) {
+            self.value.discard_below = Stamp::default();
+        }
+        self
+    }
+
     /// Returns whether this claim cancels the will of a session with the claim `own`: the client has connected since.
     pub(crate) fn cancels_will(&self, own: Stamp) -> bool {
         own > Stamp::default() && own < self.value.cancel_wills_below
@@ -140,6 +158,7 @@ impl ReplicatedSets {
                 discard_below: discard_below.max(own.value.discard_below),
                 cancel_wills_below: discard_below.max(own.value.cancel_wills_below),
                 adopts: own.value.adopts && (Stamp(1)..claim).contains(&discard_below),
+                user: own.value.user,
                 ..ClaimValue::default()
             };
             let remark = remark.write();
@@ -179,11 +198,14 @@ impl ReplicatedSets {
             // A session that is only being fetched still belongs to its former user.
             let user = persistent.filter(|_| waits && !discard).map_or(user, |it| it.value.user);
             let value = match (discard, former) {
-                (true, former) => ClaimValue::discarding_older_sessions(former.as_ref(), at, is_let_in),
-                (false, Some(former)) => ClaimValue { adopts: false, ..former.value },
-                (false, None) => ClaimValue::default(),
+                (true, former) => ClaimValue {
+                    user,
+                    ..ClaimValue::discarding_older_sessions(former.as_ref(), at, is_let_in)
+                },
+                (false, Some(former)) => ClaimValue { adopts: false, ..former.value.continued_by(user) },
+                (false, None) => ClaimValue { user, ..ClaimValue::default() },
             };
-            let (value, node) = (ClaimValue { is_transient, user, ..value }.write(), &mut replication.node);
+            let (value, node) = (ClaimValue { is_transient, ..value }.write(), &mut replication.node);
             let written = node.lazily(|it| it.write(SESSION_CLAIMS_SET, key, &value, at.ms(), now));
             if is_urgent {
                 node.release_gathered(SESSION_CLAIMS_SET);
@@ -204,10 +226,11 @@ impl ReplicatedSets {
         let wall_ms = clock::cluster_ms();
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
-            let connected =
-                node.winner(SESSION_CLAIMS_SET, key).map(|it| Claim::of(&it).connected()).unwrap_or_default();
+            let owner = node.winner(SESSION_CLAIMS_SET, key).map(|it| Claim::of(&it));
+            let connected = owner.as_ref().map(Claim::connected).unwrap_or_default();
+            let user = owner.filter(|it| !it.value.is_transient).and_then(|it| it.value.user);
             let former = node.latest(SESSION_CLAIMS_SET, key).map(|latest| Claim::of(&latest).value);
-            let value = ClaimValue { adopts: true, connected, ..former.unwrap_or_default() }.write();
+            let value = ClaimValue { adopts: true, connected, user, ..former.unwrap_or_default() }.write();
             let next = node.write_next(SESSION_CLAIMS_SET, key, &value, now);
             next.unwrap_or_else(|| node.write(SESSION_CLAIMS_SET, key, &value, wall_ms, now))
         })
@@ -215,40 +238,17 @@ impl ReplicatedSets {
 
     /// Claims a session again that is on this node or in a replica here. `own` is its previous claim, and `connected`
     /// the claim of its client's last CONNECT. The new stamp is as low as possible, so a node to which the client
-    /// connects wins.
-    pub(in crate::cluster) fn reclaim(&self, id: &str, own: Stamp, connected: Stamp, now: Instant) -> Stamp {
-        self.reclaim_with(id, own, now, |former| ClaimValue { adopts: true, connected, ..former })
-    }
-
-    /// Like [`ReplicatedSets::reclaim`], for a persistent session of `user` whose claim names another user or none. Returns
-    /// `None` if the claim is right, or another node has claimed the session.
-    pub fn correct_claimed_user(
-        &self,
-        id: &str,
-        own: Stamp,
-        connected: Stamp,
-        user: SessionUser,
-        now: Instant,
-    ) -> Option<Stamp> {
-        let (user, me) = (Some(user), self.context.me());
-        self.session_owner(id).filter(|it| it.owner == me && it.value.user != user)?;
-        let correct = |former| ClaimValue { adopts: true, connected, is_transient: false, user, ..former };
-        Some(self.reclaim_with(id, own, now, correct))
-    }
-
-    fn reclaim_with(
-        &self,
-        id: &str,
-        own: Stamp,
-        now: Instant,
-        change: impl FnOnce(ClaimValue) -> ClaimValue,
-    ) -> Stamp {
+    /// connects wins. Do not call this while a client is locked.
+    pub(crate) fn reclaim(&self, id: &str, own: Stamp, connected: Stamp, now: Instant) -> Stamp {
+        let user = self.context.host.session_user(id);
         self.with_replication(now, |replication| {
             let (key, node) = (id.as_bytes(), &mut replication.node);
             let former = node.latest(SESSION_CLAIMS_SET, key).map(|latest| Claim::of(&latest));
             let stamp =
                 Stamp(former.as_ref().map_or(own, |former| former.stamp.max(own)).0.saturating_add(1));
-            let value = change(former.map(|it| it.value).unwrap_or_default());
+            let former = former.map(|it| it.value).unwrap_or_default();
+            let is_transient = former.is_transient && user.is_none();
+            let value = ClaimValue { adopts: true, connected, is_transient, ..former.continued_by(user) };
             node.restore(SESSION_CLAIMS_SET, key, Some(&value.write()), stamp, now);
             stamp
         })
@@ -290,10 +290,10 @@ impl ReplicatedSets {
         self.node().latest(SESSION_CLAIMS_SET, id.as_bytes()).map(|latest| Claim::of(&latest))
     }
 
-    /// Returns the stamp below which a client's sessions have ended, as far as this node knows. Do not call this while
-    /// a client is locked.
-    pub fn sessions_discarded_below(&self, id: &str) -> Stamp {
-        self.latest_claim(id).map(|claim| claim.value.discard_below).unwrap_or_default()
+    /// Returns the stamp below which a client's sessions have ended, as far as this node knows. `user` is that of
+    /// [`Claim::applied_to`]. Do not call this while a client is locked.
+    pub fn sessions_discarded_below(&self, id: &str, user: impl FnOnce() -> Option<SessionUser>) -> Stamp {
+        self.latest_claim(id).map(|claim| claim.applied_to(user).value.discard_below).unwrap_or_default()
     }
 
     /// Returns whether the will of a session with the claim `own` must not be published, because the client has
@@ -415,7 +415,8 @@ impl ReplicatedSets {
     /// has ended there.
     pub(crate) fn end_of(&self, id: &str, own: Stamp) -> Option<Claim> {
         let latest = self.node().latest(SESSION_CLAIMS_SET, id.as_bytes())?;
-        Some(Claim::of(&latest)).filter(|end| latest.entry.value().is_none() && end.discards(own))
+        let end = latest.entry.value().is_none().then(|| Claim::of(&latest))?;
+        Some(end.applied_to(|| self.context.host.session_user(id))).filter(|end| end.discards(own))
     }
 
     /// Returns the newest claim on a session, if another node has made it.

@@ -148,8 +148,8 @@ pub(crate) fn advice_for_failed_connect(error: &io::Error, address: SocketAddr) 
             "start that node, or check that --join names its cluster address"
         }
         io::ErrorKind::ConnectionRefused => {
-            "no node runs there, or it listens only on loopback, as it does by default: start it with --new-cluster, run \
-             `rumormq invite` there, and start this node with --invite-file FILE"
+            "no node runs there, or it listens only on loopback, as it does by default: start it, with --new-cluster if it \
+             has no cluster yet, run `rumormq invite` there, and start this node with --invite-file FILE"
         }
         _ => {
             "check that --join names a machine that runs, and that firewalls let TCP and UDP through to its cluster port"

@@ -323,3 +323,47 @@ fn a_device_that_gets_a_password_keeps_its_anonymous_session() {
     Client::start(nodes[0].mqtt_addr(), lasting("x", 1000)).gets("CONNACK 0x85");
     x.waits();
 }
+
+/// Bob's node cannot know of alice's session. With `is_node_lost`, that session is only in a replica after the heal.
+fn a_clean_start_beyond_a_partition_spares_the_session(is_node_lost: bool) {
+    let files = Files::new(&format!("clean-apart-{is_node_lost}"), "");
+    let launch = |launch: Launch| launch.flag("--password-file", &files.path("users"));
+    let Some(mut nodes) = crate::cluster::p5_partitions::hosts_with::<3>(launch) else { return };
+    let [(_, n1), (_, n2), (host, n3)] = &mut nodes[..] else { panic!("three nodes") };
+    host.isolate();
+    awaits("the first node has a replica on its side", PATIENCE, || {
+        let members = n2.cluster().members;
+        n2.state_of(n3.name()) == Some(MemberState::Dead)
+            && members.iter().any(|it| it.name == n1.name() && it.copy.as_deref() == Some(n2.name()))
+    });
+    let alice = |id| as_user("alice", "a-secret", lasting(id, 1000));
+    let mut x = open(n1, alice("x"), false);
+    x.subscribes(&[("a", options(Q1))], "0x01");
+    x.disconnects();
+    open(n1, alice("p"), false).publishes(publish(1, Q1, "a", "one"));
+    open(n3, as_user("bob", "b-secret", Connect { clean_start: true, ..lasting("x", 0) }), false)
+        .disconnects();
+    if is_node_lost {
+        n1.kill();
+    }
+    host.heal();
+    if is_node_lost {
+        let is_known = || n2.state_of(n3.name()) == Some(MemberState::Alive) && n2.cluster().converged;
+        awaits("the keeper has bob's claim", PATIENCE, is_known);
+    } else {
+        await_converged(&[n1, n2, n3]);
+    }
+    receives(&mut open(n2, alice("x"), true), &["a one"]);
+}
+
+#[test]
+#[ignore = "needs root"]
+fn a_clean_start_of_another_user_beyond_a_partition_ends_no_session() {
+    a_clean_start_beyond_a_partition_spares_the_session(false);
+}
+
+#[test]
+#[ignore = "needs root"]
+fn a_clean_start_of_another_user_beyond_a_partition_ends_no_replica() {
+    a_clean_start_beyond_a_partition_spares_the_session(true);
+}

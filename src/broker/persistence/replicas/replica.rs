@@ -8,6 +8,7 @@ use serde::de::DeserializeOwned;
 
 use super::runs::ReplicaBodyBlocks;
 use super::{WILLS_ONLY_REPLICA_KEY, replicated_table_index};
+use crate::access::SessionUser;
 use crate::backlog::{BlockStore, MessageRun};
 use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
 use crate::broker::persistence::bundles::{
@@ -23,6 +24,7 @@ use crate::broker::persistence::sessions::{
 };
 use crate::broker::persistence::shares::PAGED_GROUP_MESSAGES_TABLE;
 use crate::broker::persistence::stored_session::{StoredSession, StoredSessionQueueEntry};
+use crate::broker::record::SessionRecordSnapshot;
 use crate::broker::record::{SessionSnapshot, SessionSnapshotHeader};
 use crate::custody::{ReplicaMetadata, SessionStreamPosition, SupersededDiskData};
 use crate::machine::clock::InstantWallConverter;
@@ -281,6 +283,14 @@ impl HeldNodeReplica {
             self.value(SESSION_DELIVERY_PROGRESS_TABLE, &number.to_be_bytes()).and_then(read_progress);
         let version = progress.map(|(_, version, _)| version).filter(SessionVersion::is_known);
         Some((claim, version.map_or(claim, |version| Stamp(version.rank.connected))))
+    }
+
+    /// Returns the user of a client's session, if other users may not end it.
+    pub fn session_user(&self, client: &str) -> Option<SessionUser> {
+        let (number, _) = self.session_number_and_claim(client)?;
+        let (head, _): (SessionSnapshotHeader, _) =
+            postcard::take_from_bytes(self.value(SESSION_HEADERS_TABLE, &number.to_be_bytes())?).ok()?;
+        SessionRecordSnapshot::read(&head.record).ok()?.into_record().ok()?.protected_user(client)
     }
 
     /// Hides the sessions that have not changed after `batch` from the replica's index of clients. Does nothing and
