@@ -149,7 +149,7 @@ impl BrokerStorage {
         for (topic, value, stamp) in too_large {
             tracing::error!(
                 topic = ?String::from_utf8_lossy(topic),
-                "a retained message is larger than 15 MiB, so only this node has it, and no backup: replace or clear it"
+                "a retained message is larger than 15 MiB, so only this node has it: replace or clear it"
             );
             cluster.sets.show_unreplicated_retained(&Entry::new(topic, Some(value), *stamp), now);
         }

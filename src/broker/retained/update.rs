@@ -187,7 +187,7 @@ impl RetainedMessages {
 
     /// Returns a topic's retained message for a backup.
     pub fn back_up_retained(&self, topic: &str) -> Option<Vec<u8>> {
-        let entry = self.context.cluster()?.sets.retained(topic)?.entry;
+        let entry = self.find(Topic::new(topic).ok()?, crate::machine::clock::now())?.entry;
         Some([&entry.stamp().0.to_le_bytes(), entry.value()?].concat())
     }
 }
