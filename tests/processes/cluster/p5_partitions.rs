@@ -185,7 +185,8 @@ fn p5_partitions_a_restart_on_the_other_side() {
     publish_numbers(&mut publisher, "a", Q1, 50..150, 100);
     n2.kill();
     assert!(lost.frame().is_none(), "nothing arrived on the other side");
-    n2.restart_with(|launch| launch.flag("--join-grace", "500ms"));
+    // With seeds and without a disk, the node would wait for its cluster.
+    n2.restart_with(Launch::without_seeds);
     let mut client = subscriber(&n2, "s", &["a"], Q1);
     publish_numbers(&mut publisher, "a", Q1, 150..200, 50);
     host.heal();

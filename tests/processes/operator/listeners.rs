@@ -141,5 +141,5 @@ fn a_session_keeps_its_mountpoint_when_it_moves() {
     let mut client = gets(&second, "homes", lasting("c", 1000), "CONNACK 0x00 present");
     client.gets("PUBLISH 1 q1 lamp on dup");
     client.publishes(publish(1, Q1, "door", "open"));
-    gets(&second, "mqtt", lasting("c", 1000), "CONNACK 0x00");
+    gets(&second, "mqtt", lasting("c", 1000), "CONNACK 0x85");
 }

@@ -48,9 +48,7 @@ fn users_are_added_and_removed() {
     gets(&node, as_user("carol", "c-secret", "c"), "CONNACK 0x00");
     gets(&node, as_user("alice", "a-secret", "a"), "CONNACK 0x86");
     gets(&node, as_user("alice", "another", "a"), "CONNACK 0x00");
-    // A connected client stays until it connects again.
-    bob.waits();
-    bob.disconnects();
+    bob.gets("DISCONNECT 0x98");
     gets(&node, as_user("bob", "b-secret", "b"), "CONNACK 0x86");
     node.logs(&["[access] password_file: what it says has changed", "new connections"]);
 }

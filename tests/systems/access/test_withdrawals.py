@@ -19,13 +19,13 @@ def test_a_removed_user_gains_nothing(site):
     node.add_user("ann", "--role", "guest")
     watcher, ann = node.client("root", "#"), node.client("ann")
     node.run("users", "remove", "ann")
-    for topic in ["plant/valves/1", "lobby", "plant/air"]:
-        ann.post(topic, topic.encode())
-    assert received(watcher, "plant/air") == ["plant/air"]
+    until("ann is disconnected", lambda: len(node.view("clients")["clients"]) == 1)
     assert "ann" not in node.run("users", "list")
     node.add_user("ann")
-    ann.post("plant/valves/1", b"granted")
-    assert received(watcher, "granted") == ["plant/air", "granted"]
+    ann = node.client("ann")
+    for topic in ["lobby", "plant/valves/1"]:
+        ann.post(topic, topic.encode())
+    assert received(watcher, "plant/valves/1") == ["plant/valves/1"]
 
 
 def test_a_will_ends_with_its_right(site):

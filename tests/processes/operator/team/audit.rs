@@ -120,6 +120,7 @@ fn after_a_partition_a_removal_wins_and_changes_of_users_merge() {
             .cookie(cookie)
             .http_addr(([127, 0, 0, 1], 0).into())
             .flag("--password-file", &directory.users(&[]))
+            .flag("--data-dir", &directory.path(name))
     };
     let one = launch(0, "n1").start();
     let other = launch(1, "n2").join(one.cluster_addr()).start();

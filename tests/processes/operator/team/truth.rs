@@ -62,8 +62,11 @@ fn only_a_session_that_was_begun_anew_gets_the_advice_to_import_again() {
         (Directory::new("team-import"), Launch::new("source").start(), start_cluster(2));
     Client::connect(source.mqtt_addr(), lasting("c", 600)).subscribes(&[("t", options(Q1))], "0x01");
     says(&source, &["export", &directory.path("backup")]);
-    let advises =
-        |at: usize| says(&nodes[at], &["import", "backup", &directory.path("backup")]).contains("kick");
+    let advises = |at: usize| {
+        let (code, _, errors) = run(&nodes[at], &["import", "backup", &directory.path("backup")], "");
+        assert_eq!(code, Some(errors.contains("kick").into()), "{errors}");
+        errors.contains("kick")
+    };
     assert!(!advises(0));
     support::processes::await_converged(&[&nodes[0], &nodes[1]]);
     assert_eq!([0, 1].map(advises), [false; 2]);
