@@ -178,7 +178,7 @@ fn exit_codes_distinguish_usage_errors_from_failures() {
 
 #[test]
 fn the_version_names_formats_and_link_protocols_in_one_line() {
-    let rest = "(formats: identity 1, state 2 to 3, backup 2 to 4; link protocols: 8 to 9)";
+    let rest = "(formats: identity 1, state 2 to 3, backup 2 to 4; link protocols: 9 to 10)";
     assert_eq!(output(&["--version"]).1, format!("rumormq {} {rest}\n", env!("CARGO_PKG_VERSION")));
 }
 

@@ -151,13 +151,9 @@ pub(super) fn notify_owners_of_lost_sessions(
         }
     }
     let own = by_owner.remove(&context.me()).unwrap_or_default();
-    let old = context.members_on_previous_release();
     for (owner, claims) in &by_owner {
         for part in claims.chunks(CLAIMS_PER_MESSAGE_MAX) {
-            let message = match old.contains(&owner.name) {
-                true => CustodyMessage::LostClaims(part.to_vec()),
-                false => CustodyMessage::LostClaimsOf(starts[0].name.clone(), part.to_vec()),
-            };
+            let message = CustodyMessage::LostClaimsOf(starts[0].name.clone(), part.to_vec());
             context.tell(owner, &message);
         }
     }

@@ -112,8 +112,7 @@ impl Replicas {
         if lost_sessions::orphaned_claims(context, &self.sets, &starts).is_empty() {
             return UnmovedSessions::default();
         }
-        let (mut nodes, old) = (context.reachable(), context.members_on_previous_release());
-        nodes.retain(|it| !old.contains(&it.name));
+        let nodes = context.reachable();
         let answers = asker
             .ask_nodes_and_self::<UnmovedSessions>(&nodes, &CustodyQuestion::Unmoved(name.clone()))
             .await;

@@ -57,7 +57,7 @@ pub struct LinkHello {
 /// The protocol versions that this node speaks. `max` is raised with every change that a node of the version before
 /// would not understand. Newer messages are then sent only on links that negotiated the version. `min` is the
 /// highest version of the release before, from which a cluster is upgraded node by node.
-pub const SUPPORTED_PROTOCOLS: ProtocolRange = ProtocolRange { min: 8, max: 9 };
+pub const SUPPORTED_PROTOCOLS: ProtocolRange = ProtocolRange { min: 9, max: 10 };
 
 /// A range of protocol versions, both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
