@@ -213,8 +213,8 @@ impl ClusterTransport {
         loop {
             tokio::time::sleep_until(clock::timer(due)).await;
             self.first_join.0.lock().is_overdue = true;
-            if let Some(why) = self.why_cluster_is_awaited() {
-                tracing::warn!("no seed has led to a cluster yet, so no client is let in: {why}");
+            if let Some(advice) = self.why_cluster_is_awaited() {
+                tracing::warn!("no seed has led to a cluster yet, so no client is let in: {advice}");
             }
             due += WAIT_WARNING_EVERY;
         }

@@ -307,7 +307,7 @@ impl ClusterTransport {
             tracing::warn!(
                 %seed,
                 error = self.dialer.reason(seed),
-                "no seed has led to a cluster, and this node serves clients alone until one does"
+                "no seed has led to a cluster, and this node serves clients alone until one does: check the seed"
             );
         }
     }

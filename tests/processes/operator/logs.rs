@@ -164,6 +164,7 @@ fn every_warning_says_what_to_do() {
         "look ",
         "make room",
         "correct ",
+        "publish it",
         "raise ",
         "remove ",
         "replace ",
