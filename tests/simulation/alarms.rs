@@ -155,7 +155,7 @@ fn a_lost_session_is_reported_although_the_empty_start_has_ended_before_it_could
         script.nodes.world.kill(1);
         script.nodes.world.disk(1).restore(Contents::default());
         script.separate(&[1], &[2], true);
-        script.start(1);
+        script.start_apart(&[1]);
         leave_session(script, 1, "e", "t");
         stop(script, 1);
         script.separate(&[1], &[2], false);

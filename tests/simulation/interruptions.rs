@@ -157,7 +157,11 @@ fn a_connect_that_has_waited_at_a_suspended_node_ends_no_later_session() {
         let client = script.connect(2, lasting("d"));
         script.nodes.world.resume(1);
         script.nodes.world.run(2 * SOON);
-        assert_eq!(answered.try_recv(), Ok(Some(std::io::ErrorKind::ConnectionRefused)));
+        assert_eq!(
+            answered.try_recv(),
+            Ok(Some(std::io::ErrorKind::UnexpectedEof)),
+            "closed without a CONNACK"
+        );
         assert!(script.nodes.world.is_running(client.host), "the client is disconnected");
         script.connect(1, lasting("d"));
     });

@@ -232,8 +232,7 @@ fn a_keeper_keeps_the_routes_of_its_copy_although_the_emptied_node_has_settled_w
         script.separate(&[2], &[1, 3], true);
         script.nodes.world.power_off(1);
         script.nodes.world.disk(1).restore(Default::default());
-        script.start(1);
-        script.start(3);
+        script.start_apart(&[1, 3]);
         script.nodes.world.run(SOON);
         script.separate(&[2], &[1, 3], false);
         (0..200).for_each(|number| publish(script, 2, "a", number..number + 1));

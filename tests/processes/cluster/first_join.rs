@@ -44,7 +44,7 @@ fn a_new_node_whose_seed_is_down_waits_for_the_access_rules() {
     let mut new = launch.flag("--join-grace", "300ms").start_waiting();
     waits_for(&new, &format!("seed {}", seed.cluster_addr()));
     // Neither another new node nor a restart after meeting it stands in for the cluster.
-    let second = new_node("second", &[new.cluster_addr()]).start_waiting();
+    let mut second = new_node("second", &[new.cluster_addr()]).start_waiting();
     new.logs(&["link up"]);
     waits_for(&second, "new@127.0.0.1");
     new.terminate();
@@ -60,7 +60,7 @@ fn a_new_node_whose_seed_is_down_waits_for_the_access_rules() {
 
     // From now on it may start alone, as in a partition.
     seed.kill();
-    drop(second);
+    second.kill();
     new.terminate();
     assert!(new.wait().success());
     new.restart();

@@ -189,6 +189,8 @@ fn a_node_does_all_its_work_within_the_unit() {
 
     let free = Launch::new("free").flag("--site", "far").start();
     let launch = Launch::new("unit").command(&script.to_string_lossy()).flag("--data-dir", &state);
+    // By default, a node without a keeper in its site syncs first, and need not know its machine's boot.
+    let launch = launch.flag("--fsync", "interval");
     let mut node = launch.flag("--join", &format!("localhost:{}", free.cluster_addr().port())).start();
     assert_eq!(memory_budget(&node), memory_budget(&free));
     let metrics = node.page("/metrics");

@@ -33,8 +33,12 @@ fn an_operator_logs_in_on_one_node_goes_on_at_another_and_is_out_when_removed() 
     if !has_program("chromium") {
         return;
     }
-    let first = with_token(Launch::new("n1"), "login").start();
-    let second = with_token(Launch::new("n2"), "login").join(first.cluster_addr()).start();
+    // Only nodes with access rules of their own accept a configuration that removes the cluster's.
+    let files = support::directory::Directory::new("console-login-rules");
+    let launch =
+        |name| with_token(Launch::new(name), "login").flag("--acl-file", &files.write("rules", "topic #"));
+    let first = launch("n1").start();
+    let second = launch("n2").join(first.cluster_addr()).start();
     let nodes = [first, second];
     as_admin(
         &nodes[0],
