@@ -67,8 +67,13 @@ pub fn run_if_isolated(history: impl FnOnce(u64) + Send) -> bool {
 
 /// Runs the body of a test in isolation, with the seed in `SEED` or else with 1.
 pub fn isolated(history: impl FnOnce(u64) + Send) {
+    isolated_with(1, history);
+}
+
+/// Like [`isolated`], with another seed if `SEED` is not set.
+pub fn isolated_with(seed: u64, history: impl FnOnce(u64) + Send) {
     if !run_if_isolated(history) {
-        let seed = setting("SEED").unwrap_or(1);
+        let seed = setting("SEED").unwrap_or(seed);
         let output = isolate(&this_test(), seed);
         println!("SEED={seed}\n{}", text(&output));
         assert!(output.status.success());
