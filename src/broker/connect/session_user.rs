@@ -15,7 +15,7 @@ use crate::broker::context::IncidentKind;
 use crate::codec::packet::ReasonCode;
 use crate::machine::clock;
 
-/// What a node knows of the user of a client's earlier session.
+/// A node's knowledge of the user of a client's earlier session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum EarlierSession {
     /// There is no persistent session, or the client may have it.

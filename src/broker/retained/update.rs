@@ -15,7 +15,7 @@ use crate::topic::Topic;
 /// The part of `max_retained_bytes` by which messages that cannot be refused may exceed it: an eighth.
 const RETAINED_RESERVE_DIVISOR: usize = 8;
 
-/// What happens to a retained message that does not fit.
+/// The outcome for a retained message that does not fit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WhenRetainedFull {
     /// Its publisher is told, and nothing changes.

@@ -1,4 +1,4 @@
-//! What callers without a credential may do, by HTTP and by MQTT.
+//! The rights of callers without a credential, by HTTP and by MQTT.
 
 use std::fs::{File, Permissions};
 use std::io::{Read, Write};
