@@ -4,11 +4,11 @@ use std::hint::black_box;
 use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
-use rumormq::access::acl::Acl;
-use rumormq::access::actions::TopicActionSet;
-use rumormq::access::origin::ClientConnectionInfo;
-use rumormq::access::pattern::AclSubject;
 use rumormq::topic::{Topic, TopicFilter};
+use rumormq_access::acl::Acl;
+use rumormq_access::actions::TopicActionSet;
+use rumormq_access::origin::ClientConnectionInfo;
+use rumormq_access::pattern::AclSubject;
 
 const LIVE: TopicActionSet = TopicActionSet::publish(1, false);
 

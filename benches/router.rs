@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq::codec::packet::QoS;
-use rumormq::router::{MatchCache, MatchOptions, PeerIndex, RetainedTreeSearch, RetainedTrie, Router};
 use rumormq::topic::{Topic, TopicFilter};
+use rumormq_router::{MatchCache, MatchOptions, PeerIndex, RetainedTreeSearch, RetainedTrie, Router};
 
 type Subscriber = Arc<str>;
 

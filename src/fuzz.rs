@@ -1,5 +1,5 @@
 //! Everything that reads what strangers, peers and people write, as functions of any bytes. They end without a panic.
-//! `fuzz/run` looks for input that breaks this, and the tests here replay what it has found. `src/base` and the command have further ones.
+//! `fuzz/run` looks for input that breaks this, and the tests here replay what it has found. The other crates and the command have further ones.
 
 use std::time::Instant;
 
@@ -55,19 +55,5 @@ fn link(mut data: &[u8]) {
 }
 
 #[cfg(test)]
-mod tests {
-    #[test]
-    fn what_was_found_before_does_no_harm() {
-        for (name, run) in super::TARGETS {
-            let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus").join(name);
-            let files = Vec::from_iter(
-                std::fs::read_dir(folder).expect("a corpus").map(|it| it.expect("a file").path()),
-            );
-            assert!(!files.is_empty(), "{name} has no corpus");
-            for file in files {
-                println!("{}", file.display());
-                run(&std::fs::read(file).expect("a readable file"));
-            }
-        }
-    }
-}
+#[path = "../fuzz/replay.rs"]
+mod replay;

@@ -73,7 +73,7 @@
 //   gossip       (crate rumormq_gossip) replicated OR-set, membership, anti-entropy; it does not know MQTT
 //
 // The code is three crates, so that the compiler needs less memory at a time. `cli` and `bench` belong to the command
-// (`main.rs`). `router` and the modules below it are in `src/base`. Paths such as `crate::store` work in all three.
+// (`main.rs`). `router` and the modules below it are in `src/base`. Paths such as `rumormq_storage::store` work in all three.
 //
 // The cluster calls the broker above it through the trait `cluster::host::Host`, and `admin` calls the node above it
 // through `admin::NodeView`.
@@ -83,6 +83,9 @@
 // `session`, `router`, `rules` and `codec` use no clock, socket, task or randomness: `now` is an argument.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
+
+#[cfg(fuzzing)]
+extern crate self as rumormq;
 
 pub mod admin;
 // The fuzzer links only libraries, so for it the library also has the command's modules.
@@ -110,11 +113,5 @@ pub mod node;
 #[doc(hidden)]
 pub mod sink;
 
-#[doc(hidden)]
-pub use rumormq_base::{
-    access, backlog, backoff, custody, expiring_map, history, http_client, log_throttle, machine, message,
-    moment, observation, pki, router, rules, sensitive, session, sparkplug, sparse, store, suspicion, team,
-    text_file, thin, unit,
-};
 #[doc(inline)]
-pub use rumormq_base::{codec, topic};
+pub use rumormq_mqtt::{codec, topic};

@@ -9,6 +9,7 @@ use axum::handler::Handler;
 use axum::http::{StatusCode, Uri, header};
 use axum::middleware::{from_fn_with_state, map_request};
 use axum::response::{IntoResponse, Response};
+use rumormq_access::team::{AuditKind, Right};
 
 use super::authorization::{EndpointPolicy, Guard, authorize};
 use super::endpoint::{ApiEndpoint, document};
@@ -62,7 +63,6 @@ use super::view::{PurgedQueueView, QueueActedView, QueueRequest, QueueStatesView
 use super::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
 use super::view::{SinkActedView, SinkRequest, SinksView};
 use super::{LeaveRequest, NodeView, Readiness, console, proxy};
-use crate::team::{AuditKind, Right};
 
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.
 pub fn router(view: Arc<dyn NodeView>, guard: Guard) -> axum::Router {

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use axum::body::{Body, Bytes, to_bytes};
 use axum::http::StatusCode;
+use rumormq_machine::text_file::without_rust_type;
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use super::refusal::ApiError;
-use crate::text_file::without_rust_type;
 
 /// Most bytes of a request's body.
 const REQUEST_BODY_BYTES_MAX: usize = 2 << 20;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use axum::handler::Handler;
 use axum::http::StatusCode;
 use axum::routing::{MethodRouter, delete, get, patch, post};
+use rumormq_access::team::{AuditKind, Right};
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
@@ -12,7 +13,6 @@ use serde_json::{Map, Value, json};
 use super::authorization::EndpointPolicy;
 use super::shared::HandlerState;
 use super::view::ErrorView;
-use crate::team::{AuditKind, Right};
 
 type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 

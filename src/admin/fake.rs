@@ -4,6 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
+use rumormq_access::bans::Bans;
+use rumormq_access::password::file::UserVerifiers;
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_router::observation::top_topics::{Counted, CountsFull, TopTopics};
+use rumormq_router::observation::trace::{Happening, Order, TraceEvent, TracePart, Tracer, TracerFull};
 use tokio::sync::watch;
 
 use super::view::{
@@ -19,15 +25,9 @@ use super::{
     UserRefused,
 };
 use super::{MemberPageError, MemberPageRequest};
-use crate::access::bans::Bans;
-use crate::access::password::file::UserVerifiers;
 use crate::broker::{Kick, Published, Unpublished};
 use crate::cluster::observe::Newest;
 use crate::cluster::requests::PeerRequestDispatcher;
-use crate::message::Message;
-use crate::observation::top_topics::{Counted, CountsFull, TopTopics};
-use crate::observation::trace::{Happening, Order, TraceEvent, TracePart, Tracer, TracerFull};
-use crate::topic::{Topic, TopicFilter};
 
 /// A fake node. Its routes can change between two requests.
 pub(crate) struct FakeNode {

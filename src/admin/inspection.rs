@@ -3,6 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::Roles;
+use rumormq_access::explanation::AccessAttempt;
+use rumormq_access::team::{AuditEntry, OperatorsAndAuditLog, TeamEntry};
+use rumormq_machine::sensitive::RedactionAudience;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+
 use super::refusal::ApiError;
 use super::view::PurgedHistoryView;
 use super::view::{BackupPage, RestoredView};
@@ -15,13 +21,8 @@ use super::view::{
     ConsumerView, DeniedPublishView, HistoriesView, RecordsPage, UserDetailsPage, UserDetailsView,
 };
 use super::{Later, NodeView, PageRange};
-use crate::access::Roles;
-use crate::access::explanation::AccessAttempt;
 use crate::broker::{AddEdgeError, ClusterConfigRevision, UserEdit, UserEditError};
 use crate::config::JsonTable;
-use crate::sensitive::RedactionAudience;
-use crate::team::{AuditEntry, OperatorsAndAuditLog, TeamEntry};
-use crate::topic::{Topic, TopicFilter};
 
 /// The part of a [`NodeView`] that only a real node has. Methods that return their result at once may take a while.
 pub trait Inspection: Send + Sync + 'static {

@@ -63,16 +63,16 @@ use std::pin::Pin;
 
 use tokio::sync::watch;
 
-pub use crate::access::bans::{Ban, BanTarget};
 pub use crate::broker::UserRefused;
 pub use crate::broker::{BansFull, Kick};
 use crate::broker::{DetailedPublishError, Published, Unpublished};
 use crate::cluster::AccessWatermark;
 pub use crate::cluster::observe::Newest;
-use crate::message::Message;
-pub use crate::observation::top_topics::{Counted, CountsFull};
-pub use crate::observation::trace::{Order, TracePart, TracerFull};
-use crate::topic::Topic;
+pub use rumormq_access::bans::{Ban, BanTarget};
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::Topic;
+pub use rumormq_router::observation::top_topics::{Counted, CountsFull};
+pub use rumormq_router::observation::trace::{Order, TracePart, TracerFull};
 use view::{
     BackupList, BackupPage, BansPage, ClientView, ClientsPage, ClusterView, EventView, LeavingView,
     MatchView, NodeStats, RestoredView, RetainedPage, RoutesPage, SlowSubscribersPage, SubscriptionsPage,

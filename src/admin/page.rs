@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
+use rumormq_mqtt::topic::TopicFilter;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::PageCursor;
@@ -11,7 +12,6 @@ use super::view::{
     SlowSubscriberView, SlowSubscribersPage, SubscriptionView, SubscriptionsPage, UserView, UsersPage,
 };
 use super::view::{UserDetailsPage, UserDetailsView};
-use crate::topic::TopicFilter;
 
 /// Entries on a page if the request does not say.
 pub const DEFAULT_LIMIT: usize = 100;

@@ -2,6 +2,8 @@
 
 use axum::extract::{FromRequestParts, Query};
 use axum::http::request::Parts;
+use rumormq_machine::clock;
+use rumormq_machine::moment;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -10,8 +12,6 @@ use super::cursor::PageCursor;
 use super::page::{DEFAULT_LIMIT, MAX_LIMIT, PageRange};
 use super::refusal::ApiError;
 use crate::broker::Kick;
-use crate::machine::clock;
-use crate::moment;
 
 /// The nodes that answer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -94,7 +94,7 @@ parameters! {
         /// Only entries of this operator.
         operator: Option<String>,
         /// Only entries of this kind.
-        kind: Option<crate::team::AuditKind>,
+        kind: Option<rumormq_access::team::AuditKind>,
         /// Only entries of nodes with this text in their name.
         node: Option<String>,
         /// Only entries with this text in their action, subject or address.

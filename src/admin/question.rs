@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use rumormq_machine::spawn_blocking;
 use serde::{Deserialize, Serialize};
 
 use super::cursor::PageCursor;
@@ -19,8 +20,6 @@ use crate::cluster::AccessWatermark;
 use crate::cluster::requests::{
     InterNodeRequest, NoResponseReason, PeerRequestDispatcher, RequestFormat, decode_response, encode_request,
 };
-use crate::machine::spawn_blocking;
-use crate::thin::SmallCodeSort;
 
 /// A request that every node answers from its view.
 pub(super) trait NodeViewQuestion: InterNodeRequest {
@@ -137,7 +136,7 @@ pub(super) async fn ask<Q: NodeViewQuestion>(
         Ok(Some(reply)) => all.replies.insert(0, (view.name(), reply)),
         _ => all.missing.push(Missing { node: view.name(), reason: NoResponseReason::Busy.to_string() }),
     }
-    all.missing.small_code_sort();
+    all.missing.sort();
     all
 }
 
@@ -157,7 +156,7 @@ impl NodeReplies<NodeStats> {
     /// Returns the statistics of all nodes.
     pub(super) fn into_stats(self) -> StatsView {
         let mut nodes: Vec<NodeStats> = self.replies.into_iter().map(|(_, stats)| stats).collect();
-        nodes.small_code_sort_by(|a, b| a.node.cmp(&b.node));
+        nodes.sort_by(|a, b| a.node.cmp(&b.node));
         StatsView { nodes, missing: self.missing }
     }
 }
@@ -206,7 +205,7 @@ impl NodeReplies<bool> {
     pub(super) fn into_kicked(self) -> (Vec<String>, Vec<Missing>) {
         let mut nodes: Vec<String> =
             self.replies.into_iter().filter_map(|(node, kicked)| kicked.then_some(node)).collect();
-        nodes.small_code_sort();
+        nodes.sort();
         (nodes, self.missing)
     }
 }
@@ -226,7 +225,7 @@ fn merge_node_pages<T>(
         }
         all.extend(entries.into_iter().map(|entry| (key(&entry), entry)));
     }
-    all.small_code_sort_by(|(a, _), (b, _)| a.cmp(b));
+    all.sort_by(|(a, _), (b, _)| a.cmp(b));
     let had = all.len();
     all.retain(|(key, _)| end.as_ref().is_none_or(|end| key <= end));
     if let Some(last) = all.get(limit.saturating_sub(1)).map(|(key, _)| key.clone()) {

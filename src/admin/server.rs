@@ -10,6 +10,8 @@ use axum::Extension;
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
+use rumormq_machine::socket::SocketListener;
+use rumormq_machine::{spawn, spawn_in};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::{JoinHandle, JoinSet};
@@ -17,8 +19,6 @@ use tokio::time::{sleep, timeout};
 
 use super::authorization::{ApiCallerConnection, Guard};
 use super::{NodeView, router};
-use crate::machine::socket::SocketListener;
-use crate::machine::{spawn, spawn_in};
 use crate::net::tls::ReloadableTlsConfig;
 
 /// A bound address that answers HTTP/1.1 requests.
@@ -119,7 +119,7 @@ async fn accept(
     connections: &mut JoinSet<()>,
 ) {
     let permits =
-        Arc::new(Semaphore::new(HTTP_CONNECTIONS_MAX.min(crate::machine::untrusted_sockets_per_port())));
+        Arc::new(Semaphore::new(HTTP_CONNECTIONS_MAX.min(rumormq_machine::untrusted_sockets_per_port())));
     loop {
         let Ok(permit) = permits.clone().acquire_owned().await else { return };
         match listener.accept().await {

@@ -1,9 +1,9 @@
 //! The result of counting publishes, as nodes send it to each other.
 
+use rumormq_router::observation::top_topics::{Counted, TopicRanking};
 use serde::{Deserialize, Serialize};
 
 use super::view::{RankingView, TopTopicView};
-use crate::observation::top_topics::{Counted, TopicRanking};
 
 /// Most bytes of a ranking that is sent between nodes.
 const TOPIC_RANKING_BYTES_MAX: usize = 400 << 10;

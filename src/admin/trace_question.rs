@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use rumormq_router::observation::trace::{Order, TraceSelector, TraceSelectorError};
 use serde::{Deserialize, Serialize};
 
 use super::NodeView;
 use super::view::TraceEvent;
-use crate::observation::trace::{Order, TraceSelector, TraceSelectorError};
 
 /// Longest duration of a trace, in seconds.
 pub(super) const TRACE_DURATION_SECS_MAX: u64 = 86_400;

@@ -5,18 +5,18 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use bytes::{Buf, BytesMut};
+use rumormq::net::packet_stream::Stream;
+use rumormq_machine::socket;
+use rumormq_mqtt::codec::packet::{
+    Connect, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS,
+    ReasonCode, RetainHandling, Subscribe, SubscriptionOptions,
+};
+use rumormq_mqtt::codec::{self, DecodeError, EncodeError};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf, split};
 use tokio::time::{Interval, MissedTickBehavior, interval, timeout};
 use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::plan::BenchPlan;
-use crate::codec::packet::{
-    Connect, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS,
-    ReasonCode, RetainHandling, Subscribe, SubscriptionOptions,
-};
-use crate::codec::{self, DecodeError, EncodeError};
-use crate::machine::socket;
-use crate::net::packet_stream::Stream;
 
 /// Buffer space for one read.
 const READ_BUFFER_BYTES: usize = 64 * 1024;

@@ -7,6 +7,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use rumormq_machine::spawn_in;
+use rumormq_mqtt::codec::packet::{
+    Ack, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode,
+};
+use rumormq_mqtt::topic::Topic;
 use serde::Serialize;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
@@ -15,9 +20,6 @@ use super::connection::{BenchClientError, BenchConnection};
 use super::histogram::Histogram;
 use super::plan::BenchPlan;
 use super::report::LatencyPercentiles;
-use crate::codec::packet::{Ack, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode};
-use crate::machine::spawn_in;
-use crate::topic::Topic;
 
 /// How often a device tries to connect to a broker that says it is busy.
 const BUSY_CONNECT_ATTEMPTS_MAX: u32 = 10;

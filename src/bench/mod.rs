@@ -4,7 +4,7 @@
 //! and subscribers count in batches, so that one core creates more load than a broker handles on one core. Nothing is
 //! stored for each message, and the memory for each publisher is limited.
 //!
-//! The clients work with any broker: they use the [`codec`](crate::codec), and no code of a node.
+//! The clients work with any broker: they use the [`codec`](rumormq_mqtt::codec), and no code of a node.
 
 pub mod connection;
 pub mod fleet;

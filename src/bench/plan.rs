@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::pki::tls_cryptography;
+use rumormq_mqtt::codec::packet::{ProtocolVersion, QoS};
+use rumormq_mqtt::topic::Topic;
 use tokio_rustls::TlsConnector;
 
 use super::stamp::PayloadStamp;
-use crate::codec::packet::{ProtocolVersion, QoS};
-use crate::pki::tls_cryptography;
-use crate::topic::Topic;
 
 /// The senders and receivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]

@@ -5,6 +5,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Ack, Packet, PacketId, Properties, Publish, QoS, ReasonCode};
+use rumormq_mqtt::topic::Topic;
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, sleep_until};
 
@@ -13,9 +16,6 @@ use super::histogram::Histogram;
 use super::plan::BenchPlan;
 use super::schedule::PublishSchedule;
 use super::stamp::{MonotonicUnixClock, PayloadStamp};
-use crate::codec;
-use crate::codec::packet::{Ack, Packet, PacketId, Properties, Publish, QoS, ReasonCode};
-use crate::topic::Topic;
 
 /// Most bytes in one write.
 const WRITE_BATCH_BYTES_MAX: usize = 64 * 1024;

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use rumormq_mqtt::codec::packet::QoS;
 use serde::Serialize;
 
 use super::histogram::Histogram;
 use super::plan::{BenchPlan, BenchTopology};
 use super::tally::ReceivedTotals;
-use crate::codec::packet::QoS;
 
 /// Times in microseconds. `None` if nothing was measured.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::spawn_in;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, sleep_until};
@@ -19,7 +20,6 @@ use super::report::{BenchReport, LatencyPercentiles, ReportCounts};
 use super::stamp::MonotonicUnixClock;
 use super::subscriber::BenchSubscriber;
 use super::tally::{ReceivedTotals, SubscriberTally};
-use crate::machine::spawn_in;
 
 /// How often progress is reported.
 const PROGRESS_EVERY: Duration = Duration::from_secs(1);

@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Packet, ProtocolVersion, QoS};
 use tokio::sync::watch;
 
 use super::connection::{BenchClientError, BenchConnection};
@@ -11,8 +13,6 @@ use super::plan::BenchPlan;
 use super::publisher::{PublisherProgress, answer};
 use super::stamp::MonotonicUnixClock;
 use super::tally::SubscriberTally;
-use crate::codec;
-use crate::codec::packet::{Packet, ProtocolVersion, QoS};
 
 /// A subscriber that is connected and subscribed.
 pub struct BenchSubscriber {

@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::spawn_in;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::local::BridgeLocalSession;
 use super::{BRIDGE_START_STOP_TIMEOUT, BridgeConfig, BridgeContext, OptionsByBridge, run};
-use crate::access::lane::EdgePriorityLane;
 use crate::broker::BRIDGE_CLIENT_ID_PREFIX;
-use crate::machine::spawn_in;
 
 /// The bridges of the cluster's configuration that run on this node. They end when this value is dropped.
 pub struct ClusterConfigBridges {

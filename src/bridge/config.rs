@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use rumormq_access::lane::check_urgent_filters;
+use rumormq_machine::pki::ServerCheck;
+use rumormq_mqtt::codec::packet::{ProtocolVersion, QoS};
+use rumormq_mqtt::topic::{Topic, TopicFilter, discouraged_character};
 use serde::Deserialize;
 
 use super::topics::TopicMapping;
-use crate::access::lane::check_urgent_filters;
 use crate::broker::bridge_state_name;
-use crate::codec::packet::{ProtocolVersion, QoS};
-use crate::pki::ServerCheck;
-use crate::topic::{Topic, TopicFilter, discouraged_character};
 
 /// The configuration of one bridge to another broker.
 #[derive(Clone, Debug, Deserialize)]

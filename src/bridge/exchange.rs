@@ -13,6 +13,9 @@
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
+use rumormq_mqtt::topic::Topic;
+
 use super::gate::{BridgeOutboundGate, OutboundPacketOutcome, OutboundPacketSummary};
 use super::relay::{BridgeRelay, BridgeRelayError};
 use super::retained::{
@@ -23,8 +26,6 @@ use super::send_window::{AckVerdict, BridgeSendWindow};
 use super::subscriptions::{RemoteSubscriptions, SubscriptionRequestPurpose};
 use super::suspects::{DisconnectCause, DisconnectSuspectPackets};
 use super::topics::BridgedTopics;
-use crate::codec::packet::{Packet, Properties, Publish, QoS, ReasonCode};
-use crate::topic::Topic;
 
 /// The polling interval while the gate or the comparison of retained messages has unfinished work.
 const BRIDGE_PENDING_POLL_EVERY: Duration = Duration::from_millis(50);

@@ -11,12 +11,13 @@ use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
+
 use super::retained::{PayloadDigest, digest};
 use super::suspects::{
     DisconnectSuspectPackets, FAILING_BRIDGE_MESSAGES_MAX, PendingAtDisconnect, SuspectPacketSendPlan,
 };
-use crate::codec;
-use crate::codec::packet::{Packet, PacketId, ProtocolVersion, QoS, ReasonCode};
 
 const PINGREQ: [u8; 2] = [0xC0, 0];
 /// The retain flag in the first byte of a PUBLISH.

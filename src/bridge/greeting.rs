@@ -3,14 +3,15 @@
 use std::num::NonZeroU16;
 use std::time::Duration;
 
-use super::relay::RemoteBroker;
-use super::subscriptions::BridgeSubscribeOptions;
-use crate::broker::BRIDGE_CLUSTER_PROPERTY;
-use crate::codec;
-use crate::codec::packet::{
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{
     ConnAck, Disconnect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
     Subscribe, SubscriptionOptions,
 };
+
+use super::relay::RemoteBroker;
+use super::subscriptions::BridgeSubscribeOptions;
+use crate::broker::BRIDGE_CLUSTER_PROPERTY;
 
 /// The number of unacknowledged messages for a broker that does not state its limit.
 const ASSUMED_RECEIVE_MAXIMUM: NonZeroU16 = NonZeroU16::new(100).unwrap();
@@ -95,7 +96,7 @@ pub fn subscribe(packet_id: PacketId, filter: &str, qos: QoS, options: BridgeSub
     let BridgeSubscribeOptions { version, maximum_qos, retain_handling, identifier } = options;
     let options = SubscriptionOptions {
         qos: qos.min(maximum_qos),
-        no_local: crate::topic::allows_no_local(filter),
+        no_local: rumormq_mqtt::topic::allows_no_local(filter),
         retain_as_published: true,
         retain_handling,
     };

@@ -6,22 +6,23 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::encode_or_empty;
+use rumormq_mqtt::codec::packet::{
+    Connect, Disconnect, Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, RetainHandling,
+};
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+
 use super::greeting::subscribe;
 use super::relay::BRIDGE_LOCAL_MQTT_VERSION;
 use super::retained::{LocalRetained, NO_RETAINED_DIGEST, PayloadDigest, digest};
 use super::state_topic;
 use super::subscriptions::BridgeSubscribeOptions;
-use crate::access::lane::EdgePriorityLane;
 use crate::broker::{BRIDGE_CLIENT_ID_PREFIX, BRIDGE_KEEP_ORDER_PROPERTY, Broker, Capabilities, Kick};
-use crate::codec;
-use crate::codec::encode_or_empty;
-use crate::codec::packet::{
-    Connect, Disconnect, Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, RetainHandling,
-};
-use crate::machine::clock;
 use crate::net::packet_stream::PacketStream;
 use crate::net::pipe;
-use crate::topic::{Topic, TopicFilter};
 
 /// Longest time for this node to take the last packets of a connection.
 const BRIDGE_LOCAL_CLOSE_TIMEOUT: Duration = Duration::from_secs(1);

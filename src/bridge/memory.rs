@@ -6,15 +6,15 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_access::lane::{EdgePriorityLane, PriorityLaneTopics};
+use rumormq_machine::{BlockingTask, clock, spawn_blocking};
+use rumormq_storage::store::DataDir;
 use serde::{Deserialize, Serialize};
 
 use super::config::BridgeConfig;
 use super::exchange::BridgeStateAcrossReconnects;
 use super::retained::RetainedDigestPair;
 use super::topics::TopicMapping;
-use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
-use crate::machine::{BlockingTask, clock, spawn_blocking};
-use crate::store::DataDir;
 
 const BRIDGE_STATE_FILE_PREFIX: &str = "bridge-";
 const BRIDGE_STATE_FILE_SUFFIX: &str = ".json";

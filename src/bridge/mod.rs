@@ -50,13 +50,13 @@ pub use config::BridgeConfigEntry;
 pub use config::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, OptionsByBridge, RenamedTopic};
 pub use remote::BridgeSetupError;
 
-use crate::access::lane::EdgePriorityLane;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::{clock, spawn, spawn_blocking};
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
+use rumormq_storage::store::DataDir;
+
 use crate::broker::{BRIDGE_CLIENT_ID_PREFIX, Broker};
 use crate::edge::Uplink;
-use crate::machine::{clock, spawn, spawn_blocking};
-use crate::store::DataDir;
-use crate::thin::CollectBTree;
 
 /// Longest time for which the node waits for its bridges when it starts or stops. They may wait for a failing disk.
 const BRIDGE_START_STOP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -237,7 +237,7 @@ impl BridgeHealthReader {
             .iter()
             .flat_map(|family| family.get_metric())
             .filter_map(state)
-            .collect_map()
+            .collect::<BTreeMap<_, _>>()
     }
 }
 

@@ -5,16 +5,17 @@ use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
 use std::time::Instant;
 
+use rumormq_mqtt::codec::packet::{
+    Ack, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
+};
+use rumormq_mqtt::codec::{self, DecodeError};
+use rumormq_mqtt::topic::Topic;
+use rumormq_rules::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
+
 use super::loop_detector::LoopDetector;
 use super::send_window::publish_head;
 use super::topics::BridgedTopics;
 use crate::broker::BRIDGE_CLUSTER_PROPERTY;
-use crate::codec::packet::{
-    Ack, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
-};
-use crate::codec::{self, DecodeError};
-use crate::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
-use crate::topic::Topic;
 
 /// The protocol version between the bridge and this node.
 pub const BRIDGE_LOCAL_MQTT_VERSION: ProtocolVersion = ProtocolVersion::V500;

@@ -4,15 +4,17 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use rumormq_machine::pki::{
+    ClientTlsError, PkiFileError, client_config_with_server_check, explain_bridge_tls_error,
+};
+use rumormq_machine::text_file;
+use rumormq_machine::{socket, spawn_blocking};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::BridgeFileCheck;
 use super::config::{BridgeConfig, BridgeOptions, BridgeTls};
-use crate::machine::{socket, spawn_blocking};
 use crate::net::packet_stream::Stream;
-use crate::pki::{ClientTlsError, PkiFileError, client_config_with_server_check, explain_bridge_tls_error};
-use crate::text_file;
 
 /// The reason why a bridge cannot be set up. The operator must correct all of these.
 #[derive(Debug, thiserror::Error)]

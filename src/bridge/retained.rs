@@ -13,13 +13,13 @@
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::Topic;
 use serde::{Deserialize, Serialize};
 
 use super::gate::OutboundPacketSummary;
 use super::subscriptions::RemoteSubscriptions;
 use super::topics::BridgedTopics;
-use crate::codec::packet::QoS;
-use crate::topic::Topic;
 
 /// Most topics whose retained values a bridge remembers. The values of further topics are sent after each connect, and
 /// a deletion during an outage goes unnoticed.
@@ -625,9 +625,10 @@ impl BridgeRetainedDigests {
 mod tests {
     use std::cell::RefCell;
 
+    use rumormq_mqtt::topic::TopicFilter;
+
     use super::*;
     use crate::bridge::config::BridgeTopic;
-    use crate::topic::TopicFilter;
 
     /// A node without retained messages, and the topics that were offered to it.
     #[derive(Default)]

@@ -15,6 +15,12 @@ use tracing::Instrument;
 
 use self::hub::WriteBatcher;
 pub use self::lanes::BridgeTask;
+use rumormq_access::lane::{EdgePriorityLane, PriorityLaneTopics};
+use rumormq_machine::{clock, spawn_blocking};
+use rumormq_mqtt::codec::packet::{QoS, ReasonCode, RetainHandling};
+use rumormq_mqtt::codec::{self, DecodeError};
+use rumormq_storage::store::DataDir;
+
 use self::lanes::{BridgeConnectProgress, BridgeLaneSubscriptions};
 use super::BridgeContext;
 use super::config::{BridgeConfig, BridgeOptions};
@@ -32,14 +38,9 @@ use super::subscriptions::{BridgeSubscribeOptions, RemoteSubscriptions};
 use super::suspects::{DisconnectCause, DisconnectSuspectPackets};
 use super::topics::{BridgedTopics, TopicMapping};
 use super::watchdog::HubSilenceWatchdog;
-use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
 use crate::broker::Capabilities;
-use crate::codec::packet::{QoS, ReasonCode, RetainHandling};
-use crate::codec::{self, DecodeError};
 use crate::edge::Uplink;
-use crate::machine::{clock, spawn_blocking};
 use crate::net::packet_stream::{PacketStream, StreamProgress};
-use crate::store::DataDir;
 
 /// Most bytes that wait to be written to one side of the bridge. Above this limit, the opposite side is not read.
 const BRIDGE_UNWRITTEN_BYTES_MAX: usize = 256 << 10;

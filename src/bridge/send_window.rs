@@ -19,11 +19,12 @@
 use std::collections::{HashSet, VecDeque};
 use std::time::{Duration, Instant};
 
+use rumormq_machine::backoff::Backoff;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Ack, PacketId, QoS, ReasonCode};
+use rumormq_mqtt::codec::{AckKind, PlainAck};
+
 use super::suspects::FAILING_BRIDGE_MESSAGES_MAX;
-use crate::backoff::Backoff;
-use crate::codec;
-use crate::codec::packet::{Ack, PacketId, QoS, ReasonCode};
-use crate::codec::{AckKind, PlainAck};
 
 /// The pauses before refused messages are sent again. They grow with each round of refusals in a row.
 const REFUSED_RESEND_BACKOFF: Backoff = Backoff::from_millis(250, 5000);

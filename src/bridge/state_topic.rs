@@ -1,8 +1,8 @@
 //! The messages that tell whether a bridge is connected: `1` in a publish, and `0` in a will. This module is pure.
 
-use crate::codec::encode_or_empty;
-use crate::codec::packet::{Packet, Properties, ProtocolVersion, Publish, QoS, Will};
-use crate::topic::Topic;
+use rumormq_mqtt::codec::encode_or_empty;
+use rumormq_mqtt::codec::packet::{Packet, Properties, ProtocolVersion, Publish, QoS, Will};
+use rumormq_mqtt::topic::Topic;
 
 /// Returns the will of a connection, if the bridge has a state topic on that side.
 pub fn will(topic: Option<&str>, qos: QoS, retain: bool) -> Option<Will<'_>> {

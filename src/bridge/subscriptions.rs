@@ -10,12 +10,13 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
-use super::greeting::subscribe;
-use crate::codec::encode_or_empty;
-use crate::codec::packet::{
+use rumormq_mqtt::codec::encode_or_empty;
+use rumormq_mqtt::codec::packet::{
     Packet, PacketId, Properties, ProtocolVersion, QoS, ReasonCode, RetainHandling, Unsubscribe,
 };
-use crate::topic::{Topic, TopicFilter};
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+
+use super::greeting::subscribe;
 
 /// Most filters that the bridge guesses and unsubscribes from, to stop one unwanted topic. This covers all filters that
 /// match a topic of up to six levels.

@@ -17,11 +17,12 @@
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
+use rumormq_machine::backoff::Backoff;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_machine::suspicion::ItemFailureCount;
+use rumormq_mqtt::codec::packet::ReasonCode;
+
 use super::gate::OutboundPacketSummary;
-use crate::backoff::Backoff;
-use crate::codec::packet::ReasonCode;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::suspicion::ItemFailureCount;
 
 /// If more messages than this fail and none is accepted, the bridge blames the other broker and keeps them all. If at
 /// most this many failing messages fill the in-flight window, no further message can be tried, so the bridge drops the

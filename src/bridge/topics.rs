@@ -1,9 +1,10 @@
 //! Translates topics between the two sides of a bridge.
 
+use rumormq_access::lane::PriorityLaneTopics;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+
 use super::config::{BridgeTopic, RenamedTopic};
-use crate::access::lane::PriorityLaneTopics;
-use crate::codec::packet::QoS;
-use crate::topic::{Topic, TopicFilter};
 
 /// The first topic levels that have a special meaning to RumorMQ or to Mosquitto.
 const RESERVED_FIRST_TOPIC_LEVELS: [&str; 6] =

@@ -5,6 +5,19 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use rumormq_access::ListenerScope;
+use rumormq_access::callout::actions::CalloutAction;
+use rumormq_mqtt::codec::packet::{
+    Disconnect, Packet, PacketId, Properties, Publish, QoS, ReasonCode, Subscribe,
+};
+use rumormq_mqtt::codec::{AckKind, PlainAck};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::observation::trace::{self, Happening, TraceEvent};
+use rumormq_session::Session;
+use rumormq_session::ack_ring::OwedAck;
+use rumormq_session::alias::TopicAliases;
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason};
 
 use super::Broker;
 use super::auth::{Authorizer, AuthzDecision, AuthzTarget, ReAuthentication, auth};
@@ -18,17 +31,6 @@ use super::publish::{
 };
 use super::settings::Limits;
 use super::subscribe::PartialSubscriptionRequest;
-use crate::access::ListenerScope;
-use crate::access::callout::actions::CalloutAction;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason};
-use crate::codec::packet::{Disconnect, Packet, PacketId, Properties, Publish, QoS, ReasonCode, Subscribe};
-use crate::codec::{AckKind, PlainAck};
-use crate::message::ApplicationMessage;
-use crate::observation::trace::{self, Happening, TraceEvent};
-use crate::session::Session;
-use crate::session::ack_ring::OwedAck;
-use crate::session::alias::TopicAliases;
-use crate::topic::Topic;
 
 /// The broker's side of an open connection.
 pub struct ClientConnection {
@@ -646,7 +648,7 @@ fn without_mountpoint<'a>(topic: &'a str, mounted: Option<&ListenerScope>) -> &'
 fn of_bridge<'a>(subscribe: &Subscribe<'a>) -> Subscribe<'a> {
     let mut subscribe = subscribe.clone();
     for (filter, options) in &mut subscribe.filters {
-        options.no_local = crate::topic::allows_no_local(filter);
+        options.no_local = rumormq_mqtt::topic::allows_no_local(filter);
         options.retain_as_published = true;
     }
     subscribe

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use prometheus::IntCounter;
+use rumormq_mqtt::message::{Message, PortableMessage};
+use rumormq_mqtt::topic::{Topic, TopicError};
 
 use super::client::Client;
 use super::context::BrokerMetrics;
-use crate::message::{Message, PortableMessage};
-use crate::topic::{Topic, TopicError};
 
 /// Longest delay, in seconds.
 const PUBLISH_DELAY_SECS_MAX: u64 = 4_294_967;

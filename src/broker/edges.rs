@@ -7,6 +7,14 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::log_throttle::LogThrottle;
+use rumormq_mqtt::codec::packet::{PropertySet, ReasonCode};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_rules::EDGE_TIME_USER_PROPERTY;
+use rumormq_rules::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirthTracker, birth_topic_of_certificate};
 use tokio::sync::Notify;
 
 use super::auth::ClientAccessControl;
@@ -15,14 +23,6 @@ use super::context::BrokerContext;
 use super::naming::{EDGE_CONTROL_TOPIC, UPLINK_CLIENT_ID_PREFIX};
 use super::retained::{RetainedMessages, value};
 use super::tables::EdgeRights;
-use crate::access::acl::AclRefusal;
-use crate::access::lane::EdgePriorityLane;
-use crate::codec::packet::{PropertySet, ReasonCode};
-use crate::log_throttle::LogThrottle;
-use crate::message::ApplicationMessage;
-use crate::rules::EDGE_TIME_USER_PROPERTY;
-use crate::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirthTracker, birth_topic_of_certificate};
-use crate::topic::{Topic, TopicFilter};
 
 /// The user property in which the hub records which edge node a message came from.
 const SOURCE_EDGE_PROPERTY: &str = "rumormq-edge";

@@ -3,7 +3,14 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::NodePhase;
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
+use rumormq_router::observation::trace::{Happening, TraceEvent};
+use rumormq_session::Session;
+use rumormq_storage::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+};
 
 use super::client::{BrokerCloseReason, Client, ClientGuard, ClientState};
 use super::context::{BrokerContext, FlushAndMetricsBatch};
@@ -13,13 +20,6 @@ use super::record::{PendingRetainedDeliveries, SessionTimerKind};
 use super::routing::Routing;
 use super::sessions::Sessions;
 use super::shared::ShareGroups;
-use crate::backlog::{
-    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
-};
-use crate::custody::NodePhase;
-use crate::machine::clock;
-use crate::observation::trace::{Happening, TraceEvent};
-use crate::session::Session;
 
 /// How often to check whether an expired session is still being handed over.
 pub(crate) const HANDOVER_EXPIRY_RECHECK_EVERY: Duration = Duration::from_secs(1);

@@ -72,13 +72,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Instant;
 
-use crate::access::{AccessConfig, AccessControl};
+use rumormq_access::{AccessConfig, AccessControl};
+use rumormq_custody::NodePhase;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_router::Router;
+use rumormq_storage::store::{StateFile, StoreError};
+
 use crate::cluster::Cluster;
 use crate::cluster::host::Host;
-use crate::custody::NodePhase;
-use crate::router::Router;
-use crate::store::{StateFile, StoreError};
-use crate::topic::TopicFilter;
 pub use auth::{ClientAccessControl, ConnectRefused};
 use backlogs::BacklogBudgetEnforcer;
 use backup::BackupImporter;
@@ -371,7 +372,7 @@ impl Broker {
             histories.clone(),
         ));
         Broker {
-            followed_move_us: AtomicI64::new(crate::machine::clock::moved_us()),
+            followed_move_us: AtomicI64::new(rumormq_machine::clock::moved_us()),
             corrector: delivery::MissedRetainedResender::new(router.clone(), delivery.clone()),
             edges: EdgeLinks::new(context.clone(), permissions.clone(), retained.clone()),
             context,
@@ -482,7 +483,7 @@ impl Broker {
     /// Sets the deadlines again that are stored as times, if the cluster's time was set or a downtime has become known.
     fn follow_time(&self) {
         let (moved_us, downtime) =
-            (crate::machine::clock::moved_us(), self.context.blocks.clock.take_late_downtime());
+            (rumormq_machine::clock::moved_us(), self.context.blocks.clock.take_late_downtime());
         if self.followed_move_us.swap(moved_us, Ordering::Relaxed) == moved_us && downtime.is_none() {
             return;
         }

@@ -9,7 +9,16 @@ mod unsaved;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::SessionCatchUpRange;
 use rumormq_gossip::{Entry, Stamp};
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{
+    Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
+    RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
+};
+use rumormq_mqtt::message::{ApplicationMessage, PortableMessage, PublishId};
+use rumormq_mqtt::topic::Topic;
+use rumormq_storage::store::StoreChanges;
 
 use super::Broker;
 use super::client::{AttachedConnection, Client, ConnectionSignal, OutputSourceConnection};
@@ -23,15 +32,6 @@ use crate::cluster::host::{
     ClaimPurpose, DepartingSessionHandle, ForwardCopy, HybridTime, RetainedSource, SessionPortion,
 };
 use crate::cluster::wire::forward::ForwardRecipients;
-use crate::codec;
-use crate::codec::packet::{
-    Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, ReasonCode,
-    RetainHandling, Subscribe, SubscriptionOptions, Unsubscribe, Will,
-};
-use crate::custody::SessionCatchUpRange;
-use crate::message::{ApplicationMessage, PortableMessage, PublishId};
-use crate::store::StoreChanges;
-use crate::topic::Topic;
 pub(super) use other_node::OtherNode;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V500;
@@ -660,10 +660,10 @@ fn output_waits_for_the_disk() {
 }
 
 /// Returns the options of a subscription that has only a QoS.
-pub(super) fn plain(qos: QoS) -> crate::router::MatchOptions {
+pub(super) fn plain(qos: QoS) -> rumormq_router::MatchOptions {
     let (no_local, retain_as_published, identifier, restricted, is_prefixed, corrected_after) =
         Default::default();
-    crate::router::MatchOptions {
+    rumormq_router::MatchOptions {
         qos,
         no_local,
         retain_as_published,

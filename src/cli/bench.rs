@@ -5,6 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use rumormq_machine::pki;
+use rumormq_machine::text_file;
+use rumormq_machine::unit::duration;
+use rumormq_mqtt::codec::packet::{ProtocolVersion, QoS};
 
 use super::failure::CommandFailure;
 use super::remote::ask::{print, print_to_stderr as tell_line};
@@ -13,10 +17,6 @@ use super::table::TextTable;
 use crate::bench::fleet::{FleetBench, FleetBenchStep};
 use crate::bench::report::LatencyPercentiles;
 use crate::bench::{self, BenchPlan, BenchProgress, BenchReport, BenchTopology};
-use crate::codec::packet::{ProtocolVersion, QoS};
-use crate::pki;
-use crate::text_file;
-use crate::unit::duration;
 
 /// Arguments of `rumormq bench`.
 #[derive(Debug, Args)]

@@ -4,6 +4,11 @@
 use std::path::Path;
 
 use clap::Args;
+use rumormq::config::Config;
+use rumormq::config::{LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
+use rumormq::node::unusable_files;
+use rumormq::sink;
+use rumormq_storage::store::{self, StoreError};
 use serde::Serialize;
 use tracing::level_filters::LevelFilter;
 
@@ -15,11 +20,6 @@ use super::permissions::{self, PermissionQuestion};
 use super::remote::ask::print;
 use super::table::TextTable;
 use super::table::printable;
-use crate::config::Config;
-use crate::config::{LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
-use crate::node::unusable_files;
-use crate::sink;
-use crate::store::{self, StoreError};
 use futures_util::future::join_all;
 
 /// The source that is shown for a setting that was not given.

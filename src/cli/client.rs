@@ -13,17 +13,16 @@ use hyper::body::Incoming;
 use hyper::header::AUTHORIZATION;
 use hyper::{HeaderMap, Method, Response, StatusCode};
 use percent_encoding::percent_decode_str;
+use rumormq::admin::view::{ErrorView, Missing};
+use rumormq::admin::{ListPage, MAX_LIMIT};
+use rumormq::config::unquoted;
+use rumormq_machine::http_client::{HttpClient, HttpError, ServiceUrl, read_body};
+use rumormq_machine::text_file::{self, TextFileKind};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::runtime::{Builder, Runtime};
 
 use super::failure::CommandFailure;
-use crate::admin::view::{ErrorView, Missing};
-use crate::admin::{ListPage, MAX_LIMIT};
-use crate::config::unquoted;
-use crate::http_client::{HttpClient, HttpError, ServiceUrl, read_body};
-use crate::text_file::{self, TextFileKind};
-use crate::thin::SmallCodeSort;
 
 /// The node that is asked, and the format of the output.
 #[derive(Debug, Args)]
@@ -94,7 +93,7 @@ impl ApiClient {
             missing.extend(missed);
             next = after;
         }
-        missing.small_code_sort();
+        missing.sort();
         missing.dedup_by(|one: &mut Missing, other| one.node == other.node);
         Ok(T::from_parts(entries, None, missing))
     }

@@ -3,8 +3,8 @@
 use std::io;
 use std::process::ExitCode;
 
-use crate::config::ConfigErrors;
-use crate::node::StartError;
+use rumormq::config::ConfigErrors;
+use rumormq::node::StartError;
 
 /// An error after which the command exits with a code other than 0.
 #[derive(Debug, thiserror::Error)]

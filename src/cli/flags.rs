@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
-
-use crate::config::{Config, SETTINGS, Section, Setting};
+use rumormq::config::{Config, SETTINGS, Section, Setting};
 
 /// The values of settings that were given as flags, by name. If a flag is repeated, its values are separated by commas.
 #[derive(Clone, Debug, Default)]

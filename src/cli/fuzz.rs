@@ -11,19 +11,5 @@ pub const TARGETS: &[FuzzTarget] = &[
 ];
 
 #[cfg(test)]
-mod tests {
-    #[test]
-    fn what_was_found_before_does_no_harm() {
-        for (name, run) in super::TARGETS {
-            let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/corpus").join(name);
-            let files = Vec::from_iter(
-                std::fs::read_dir(folder).expect("a corpus").map(|it| it.expect("a file").path()),
-            );
-            assert!(!files.is_empty(), "{name} has no corpus");
-            for file in files {
-                println!("{}", file.display());
-                run(&std::fs::read(file).expect("a readable file"));
-            }
-        }
-    }
-}
+#[path = "../../fuzz/replay.rs"]
+mod replay;

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use rumormq::config::{ConfigError, Origin, Resolution, Sources};
 
 use super::flags::SettingFlags;
-use crate::config::{ConfigError, Origin, Resolution, Sources};
 
 /// Arguments of the subcommands that run or check a node.
 #[derive(Debug, Args)]

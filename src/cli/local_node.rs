@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
+use rumormq::config::{Config, SETTINGS, Sources, unquoted};
+use rumormq_machine::text_file::{self, TextFileKind};
 
 use super::client::NodeApiEndpoint;
 use super::given::environment;
-use crate::config::{Config, SETTINGS, Sources, unquoted};
-use crate::text_file::{self, TextFileKind};
 
 const HTTP_ADDRESS_FILE_NAME: &str = "http-address";
 

@@ -1,12 +1,12 @@
 //! Times in arguments and in tables.
 
 use jiff::Timestamp;
-
-use crate::machine::clock;
+use rumormq_machine::clock;
 
 /// Reads an age or a time. Returns milliseconds since 1970.
 pub(super) fn moment(text: &str) -> Result<u64, &'static str> {
-    crate::moment::parse_time_to_unix_us(text, clock::cluster_us(), &clock::time_zone()).map(|us| us / 1000)
+    rumormq_machine::moment::parse_time_to_unix_us(text, clock::cluster_us(), &clock::time_zone())
+        .map(|us| us / 1000)
 }
 
 /// Returns milliseconds since 1970 as a time of RFC 3339, in UTC.

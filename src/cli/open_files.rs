@@ -1,8 +1,7 @@
 //! The limit of open files, which also limits connections.
 
+use rumormq::broker::Limits;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-
-use crate::broker::Limits;
 
 /// The most files that macOS grants, although it names no limit.
 const MACOS_OPEN_FILES_MAX: u64 = 10_240;
@@ -25,7 +24,7 @@ pub(super) fn raise_open_file_limit() -> u64 {
 
 /// Logs a warning if this number of files does not suffice for `max_connections`.
 pub(super) fn warn_if_too_few(files: u64, max_connections: usize) {
-    let most = crate::machine::client_sockets_max();
+    let most = rumormq_machine::client_sockets_max();
     let is_asked_for = max_connections != Limits::default().max_connections;
     if is_asked_for && most < max_connections {
         tracing::warn!(

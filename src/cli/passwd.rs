@@ -6,16 +6,16 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use rumormq_access::password::PasswordVerifier;
+use rumormq_access::password::file::{
+    PasswordFile, check_name, check_password_file_format, replace_user_verifiers,
+};
+use rumormq_access::password::scram::{NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN, ScramVerifier};
+use rumormq_machine::text_file::{self, TextFileKind, TextLines};
 use zeroize::Zeroizing;
 
 use super::failure::CommandFailure;
 use super::remote::ask::print_to_stderr;
-use crate::access::password::PasswordVerifier;
-use crate::access::password::file::{
-    PasswordFile, check_name, check_password_file_format, replace_user_verifiers,
-};
-use crate::access::password::scram::{NEW_SCRAM_VERIFIER_ITERATIONS, SALT_LEN, ScramVerifier};
-use crate::text_file::{self, TextFileKind, TextLines};
 
 /// Arguments of `rumormq passwd`. The password is not one of them, because other users of the machine can read
 /// arguments.

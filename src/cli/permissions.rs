@@ -5,16 +5,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
+use rumormq::config::Resolution;
+use rumormq_access::acl::Acl;
+use rumormq_access::explanation::{AccessAttempt, AccessExplanation, AccessRuleSource, TopicAction};
+use rumormq_access::origin::ClientConnectionInfo;
+use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_mqtt::topic::TopicFilter;
 use serde::Serialize;
 
 use super::failure::CommandFailure;
 use super::table::TextTable;
-use crate::access::acl::Acl;
-use crate::access::explanation::{AccessAttempt, AccessExplanation, AccessRuleSource, TopicAction};
-use crate::access::origin::ClientConnectionInfo;
-use crate::config::Resolution;
-use crate::text_file::{self, TextFileKind};
-use crate::topic::TopicFilter;
 
 /// The client, the topic and the action to explain.
 #[derive(Debug, Args)]

@@ -5,12 +5,13 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use rumormq::admin::view::{ReloadAnswer, ReloadedView};
+use rumormq::config::{Change, Config, ConfigErrors, Counts, Setting};
+use rumormq::node::Node;
+use rumormq_machine::spawn_blocking;
+
 use super::given::NodeConfigArgs;
 use super::logging::ProcessLog;
-use crate::admin::view::{ReloadAnswer, ReloadedView};
-use crate::config::{Change, Config, ConfigErrors, Counts, Setting};
-use crate::machine::spawn_blocking;
-use crate::node::Node;
 
 /// The time between two looks at the files. A change counts when two looks in succession agree.
 pub(super) const FILE_CHANGE_CHECK_EVERY: Duration = Duration::from_secs(5);
@@ -109,7 +110,7 @@ impl LoadedSettings {
 
     fn paths(&self) -> Vec<PathBuf> {
         let secrets = self.secret_files.iter().map(|(_, path)| PathBuf::from(path));
-        secrets.chain(crate::node::tls_paths(&self.config)).collect()
+        secrets.chain(rumormq::node::tls_paths(&self.config)).collect()
     }
 }
 

@@ -5,14 +5,14 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use rumormq_machine::clock;
+use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_rules::{RuleTrialError, TrialMessage};
 
 use super::client::serialize_api_response;
 use super::failure::CommandFailure;
 use super::remote::ask::{print, print_to_stderr};
 use super::table::printable;
-use crate::machine::clock;
-use crate::rules::{RuleTrialError, TrialMessage};
-use crate::text_file::{self, TextFileKind};
 
 /// Arguments of `rumormq rules`.
 #[derive(Debug, Args)]

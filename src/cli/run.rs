@@ -4,6 +4,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use rumormq::node::Node;
 use tokio::runtime::{Builder, Runtime};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::oneshot;
@@ -16,7 +17,6 @@ use super::logging::{self, ProcessLog};
 use super::notify::ServiceManager;
 use super::open_files;
 use super::reloading::{FILE_CHANGE_CHECK_EVERY, LoadedSettings};
-use crate::node::Node;
 
 pub(super) const AFTER_HELP: &str = "\
 Every setting has one name in three spellings: the flag --max-packet-size, the environment variable \

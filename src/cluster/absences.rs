@@ -8,15 +8,15 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_custody::IncarnationEnd;
 use rumormq_gossip::{IncarnationId, MemberState, NodeName, Observation, Status};
+use rumormq_machine::clock;
+use rumormq_storage::store::CleanStop;
 
 use super::Cluster;
 use super::membership::{OverdueVerdict, Peer, Standing};
 use super::sets::{ROUTES_SET, SESSION_CLAIMS_SET};
 use super::wakeups::{earliest, next_busy_tick, next_waiting_tick};
-use crate::custody::IncarnationEnd;
-use crate::machine::clock;
-use crate::store::CleanStop;
 
 impl Cluster {
     /// Returns when to call [`Cluster::review_members`], unless the topology changes before.

@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
 use tokio::sync::Notify;
 use tokio::time::{sleep_until, timeout_at};
 
 use super::wakeups;
-use crate::machine::clock;
 
 /// A signal that periodic tasks may have work: a publish, a frame of a peer, a change that is to be saved.
 #[derive(Debug, Default)]

@@ -8,7 +8,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_custody::RecoveryAnswer;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
+use rumormq_storage::store::KnownPeer;
 
 use super::context::ClusterContext;
 use super::forward::ForwardStreams;
@@ -16,11 +21,6 @@ use super::sets::ReplicatedSets;
 use super::transport::ClusterTransport;
 use super::wakeups::{earliest, next_busy_tick, next_waiting_tick};
 use super::wire::{KNOWS_ALL_MEMBERS_KEY, node_name_hash};
-use crate::custody::RecoveryAnswer;
-use crate::machine::clock;
-use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
-use crate::store::KnownPeer;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The most shared subscriptions whose messages wait for unknown members.
 const UNKNOWN_MEMBER_GROUPS_MAX: usize = 10_000;

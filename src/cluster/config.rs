@@ -6,6 +6,8 @@ use std::time::Duration;
 
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::seal::ClusterKeys;
+use rumormq_storage::backlog::BlockStore;
+use rumormq_storage::store::StoredMembers;
 
 use super::network::addresses::OwnAddressSettings;
 use super::network::link::{AdvertisedAddresses, LinkTls, SUPPORTED_PROTOCOLS};
@@ -13,8 +15,6 @@ use super::network::link_state::TransportChoice;
 use super::sites::SiteConfig;
 use super::stream::ForwardLimits;
 use super::wire::{DISKLESS_NODE_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_KEY, NODE_ZONE_KEY};
-use crate::backlog::BlockStore;
-use crate::store::StoredMembers;
 
 /// The settings of the cluster, resolved.
 #[derive(Clone)]
@@ -38,7 +38,7 @@ pub struct ClusterConfig {
     /// Whether this node has no data directory.
     pub is_diskless: bool,
     /// The data directory's record of this node's previous incarnation.
-    pub last_run: crate::store::LastIncarnationState,
+    pub last_run: rumormq_storage::store::LastIncarnationState,
     /// When this node's cluster was founded, as stored before the restart, in milliseconds since 1970.
     pub founded: Option<u64>,
     /// Whether all other members had left the cluster before this node was restarted.

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::{spawn, spawn_in};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -17,7 +18,6 @@ use super::sets::{RETAINED_SET, ReplicatedSets, SITE_LOCAL_RETAINED_SET};
 use super::stream::grace_period;
 use super::wire::handover::HandoverMessage;
 use super::wire::origin_id_of;
-use crate::machine::{spawn, spawn_in};
 
 /// The time between two checks whether a link is still up, and whether a claim still counts.
 pub(super) const FENCE_LIVENESS_CHECK_EVERY: Duration = Duration::from_millis(50);
@@ -35,7 +35,7 @@ pub struct PublishFenceReply {
 /// The result of waiting for the publishes that all peers had in flight to this node.
 #[derive(Debug, Default)]
 pub struct InFlightPublishWaitResult {
-    /// The origins from which everything has arrived, as in [`PublishId::origin`](crate::message::PublishId::origin).
+    /// The origins from which everything has arrived, as in [`PublishId::origin`](rumormq_mqtt::message::PublishId::origin).
     /// Each has the number of its first publish that need not have come here.
     pub received: Vec<(u64, u64)>,
     /// The origins that could not be reached or did not answer in time.
@@ -182,7 +182,7 @@ impl InFlightPublishFences {
         for peer in self.context.peers.all() {
             let last = peer.last_forward_sequence();
             let is_waiting = || peer.is_awaited() && peer.is_reachable() && !peer.stream().is_done(last);
-            peer.progress.wait_while(crate::machine::clock::from_timer(deadline), is_waiting).await;
+            peer.progress.wait_while(rumormq_machine::clock::from_timer(deadline), is_waiting).await;
         }
     }
 

@@ -4,14 +4,14 @@
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::{ClusterFoundingTime, MemberClusterAge, UnjoinedPublishes};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 
 use super::context::ClusterContext;
 use super::transport::ClusterTransport;
 use super::wire::CLUSTER_FOUNDED_AT_KEY;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
-use crate::custody::{ClusterFoundingTime, MemberClusterAge, UnjoinedPublishes};
-use crate::machine::clock;
 
 /// How long `status` tells of a merge of two clusters.
 const MERGE_SHOWN_FOR: Duration = Duration::from_secs(3600);

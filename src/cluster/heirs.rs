@@ -12,6 +12,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::{clock, spawn};
+use rumormq_mqtt::message::{DeliveryTokenOrigin, PublishId, SharedDeliveryOutcome};
 
 use super::context::ClusterContext;
 use super::forward::{ForwardStreamId, ForwardStreams};
@@ -23,8 +25,6 @@ use super::transport::ClusterTransport;
 use super::wire::custody::{CustodyMessage, HeirForward, HeirMessage};
 use super::wire::forward::{ForwardRecipients, PublishNumberAndStamp};
 use super::wire::origin_id_of;
-use crate::machine::{clock, spawn};
-use crate::message::{DeliveryTokenOrigin, PublishId, SharedDeliveryOutcome};
 
 /// The time between two checks whether subscribers have taken a batch.
 const BATCH_DELIVERED_CHECK_EVERY: Duration = Duration::from_millis(5);

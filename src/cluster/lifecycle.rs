@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::StartError;
+use rumormq_machine::clock;
 
 use super::connections::ClusterSockets;
 use super::membership::Peer;
@@ -15,7 +16,6 @@ use super::sets::{ACCESS_CONTROL_SET, RETAINED_SET, SITE_LOCAL_RETAINED_SET};
 use super::wakeups::wait_while;
 use super::wire::NODE_STATUS_KEY;
 use super::{Cluster, tick};
-use crate::machine::clock;
 
 /// The longest time for which a stopping node waits until its peers have its changes to the replicated sets.
 const STOP_PEER_SYNC_TIMEOUT: Duration = Duration::from_secs(2);

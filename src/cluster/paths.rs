@@ -22,7 +22,6 @@ use super::transport::ClusterTransport;
 use super::wakeups::{BUSY_JOB_TICK_EVERY, next_waiting_tick};
 use super::wire::origin_id_of;
 use super::wire::relay::RoutedHead;
-use crate::thin::CollectBTree;
 
 /// The longest time for which a slow network holds the publication of a link back.
 const LINK_STATE_PUBLISH_DELAY_MAX: Duration = Duration::from_secs(5);
@@ -130,8 +129,10 @@ impl PeerPaths {
         now: Instant,
     ) {
         let routed = || paths.iter().filter(|(_, path)| !path.through.is_empty());
-        let relays =
-            routed().filter(|(_, path)| is_sparse && path.is_sound).map(|(_, path)| path.first).collect_set();
+        let relays = routed()
+            .filter(|(_, path)| is_sparse && path.is_sound)
+            .map(|(_, path)| path.first)
+            .collect::<BTreeSet<_>>();
         let direct = links
             .values()
             .filter(|link| !link.is_silent() && routed().all(|(to, _)| **to != link.incarnation_id));
@@ -353,7 +354,7 @@ impl PathsState {
     fn members(&mut self, node: &mut Node, now: Instant) -> Vec<MemberPath> {
         let near = node.replicas().filter(|incarnation_id| !node.is_far(incarnation_id));
         let paths: BTreeMap<_, _> =
-            near.map(|it| (it.clone(), self.paths.get(&origin_id_of(it)).cloned())).collect_map();
+            near.map(|it| (it.clone(), self.paths.get(&origin_id_of(it)).cloned())).collect();
         let reached =
             || paths.iter().filter(|(_, path)| is_sound(path)).map(|(incarnation_id, _)| incarnation_id);
         if !reached().eq(&self.reached) {

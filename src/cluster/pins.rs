@@ -1,6 +1,6 @@
 //! Sets and ends pins. A *pin* marks a position in an origin's stream to this node, after which a session that has
 //! moved off this node has still to fetch its messages. The origin keeps the stream from the lowest pin, the
-//! [floor](crate::custody::StreamRetentionPins).
+//! [floor](rumormq_custody::StreamRetentionPins).
 //!
 //! A moving session gets a pin for each origin that this node could not reach, or whose messages the session still
 //! lacks. While it has pins, this node keeps the session's routes, also through a restart, because the origin may not
@@ -11,7 +11,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::{
+    FinishedCatchUpRange, SessionCatchUpRange, SessionStreamPosition, StreamRetentionPin,
+    StreamRetentionPinId,
+};
 use rumormq_gossip::{Incarnation, IncarnationId};
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
 
 use super::context::ClusterContext;
 use super::fences::InFlightPublishWaitResult;
@@ -20,13 +26,6 @@ use super::host::{DepartingSessionHandle, SessionPortion};
 use super::sets::ReplicatedSets;
 use super::wire::handover::{HandoverMessage, STREAM_PINS_PER_REQUEST_MAX};
 use crate::cluster::wakeups::next_waiting_tick;
-use crate::custody::{
-    FinishedCatchUpRange, SessionCatchUpRange, SessionStreamPosition, StreamRetentionPin,
-    StreamRetentionPinId,
-};
-use crate::machine::clock;
-use crate::thin::CollectBTree;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// How often this node asks the new owners of moved sessions whether messages must still be kept for them, and about
 /// how many pins (marked stream positions) each time. Owners also tell without being asked.
@@ -169,7 +168,7 @@ impl MovedSessionPins {
         let (present, me, behind) = (self.sets.origins.possible(), self.streams.number(), session.behind());
         let open = fence.missing.iter().chain(&behind);
         let open: BTreeMap<&IncarnationId, u64> =
-            open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect_map();
+            open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect();
         // If the session still lacks messages of this node's own publishers, pin this node's stream to itself, too.
         let kept =
             self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward_sequence());

@@ -20,6 +20,8 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+use rumormq_storage::backlog::Overflow;
 use tokio::time::timeout;
 
 use super::activity::report_missed_wakeup;
@@ -27,8 +29,6 @@ use super::sets::ClusterStatusWatcher;
 use super::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use super::wire::{BACKLOGS_FULL_KEY, REPLICATION_WORK_LEFT_KEYS};
 use super::{Cluster, wakeups};
-use crate::backlog::Overflow;
-use crate::machine::clock;
 
 /// The time between two sweeps. A sweep runs all periodic jobs, in case a wake-up was missed.
 const RUN_ALL_PERIODIC_JOBS_EVERY: Duration = Duration::from_secs(2);

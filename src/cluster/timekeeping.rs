@@ -4,16 +4,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use rumormq_custody::NodePhase;
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::backoff::Backoff;
+use rumormq_machine::clock;
 use serde::{Deserialize, Serialize};
 
 use super::requests::{InterNodeRequest, RequestClass, RequestFormat};
 use super::time::{CLOCK_VOTERS_MAX, ClockReading};
 use super::{Cluster, wakeups};
-use crate::backoff::Backoff;
-use crate::custody::NodePhase;
-use crate::machine::clock;
-use crate::thin::SmallCodeSort;
 
 /// The growing pauses between two polls of the members' clocks, while the clocks disagree on the cluster's time.
 const CLOCK_DISAGREEMENT_BACKOFF: Backoff = Backoff::from_millis(2_000, 300_000);
@@ -95,7 +94,7 @@ impl Cluster {
             let every = if context.is_far(&peer.name) { MEASURE_CLOCK_LEAD_EVERY.1 } else { near };
             context.clock.last_reading_at(&peer.name).is_none_or(|at| clock::since(at) >= every)
         });
-        due.small_code_sort_by_key(|peer| context.clock.last_reading_at(&peer.name));
+        due.sort_by_key(|peer| context.clock.last_reading_at(&peer.name));
         for peer in due.iter().take(CLOCK_VOTERS_MAX) {
             self.read_clock_of(peer, false).await;
         }

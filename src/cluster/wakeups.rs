@@ -4,10 +4,9 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use rumormq_custody::ProgressDeadline;
+use rumormq_machine::clock;
 use tokio::sync::{Notify, watch};
-
-use crate::custody::ProgressDeadline;
-use crate::machine::clock;
 
 /// The time between two runs of a periodic job that has unfinished work.
 pub const BUSY_JOB_TICK_EVERY: Duration = Duration::from_millis(100);

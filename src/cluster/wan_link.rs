@@ -104,7 +104,7 @@ impl WanLink {
         let (told, round_trip) = (self.told_ms.load(Ordering::Relaxed), self.link.round_trip());
         let present = u32::try_from((round_trip + 2 * self.gather()).as_millis()).unwrap_or(u32::MAX).max(1);
         // Each published change crosses all WAN links, so after the first pings only a large change is published.
-        let is_new = crate::machine::clock::since(self.link.started) < 2 * WAN_LINK_PING_EVERY;
+        let is_new = rumormq_machine::clock::since(self.link.started) < 2 * WAN_LINK_PING_EVERY;
         let is_near = present.abs_diff(told) <= (told / if is_new { 10 } else { 2 }).max(5) && told > 0;
         let round_trip_ms = if is_near { told } else { present };
         self.told_ms.store(round_trip_ms, Ordering::Relaxed);

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use super::{Acl, ClientListener, Config, SETTINGS, Section, Setting};
-use crate::thin::CollectBTree;
 
 /// The limits and settings that suit one machine.
 const MACHINE_SPECIFIC_SETTINGS: [&str; 15] = [
@@ -71,7 +70,10 @@ impl Config {
                 ]
                 .map(|(setting, value)| (format!("[[listener]] {} {setting}", it.name), value))
             });
-        settings.chain(lists.map(|(name, value)| (name.to_owned(), value))).chain(listeners).collect_map()
+        settings
+            .chain(lists.map(|(name, value)| (name.to_owned(), value)))
+            .chain(listeners)
+            .collect::<BTreeMap<_, _>>()
     }
 
     fn value_to_compare(&self, setting: &Setting) -> String {

@@ -3,8 +3,9 @@
 
 use std::net::SocketAddr;
 
+use rumormq_access::mountpoint::Mountpoint;
+
 use super::{ClientCertificates, Config, ConfigError, ListenerConfig, ListenerProtocol};
-use crate::access::mountpoint::Mountpoint;
 use crate::net::tls::TlsFiles;
 
 /// Most tables `[[listener]]`.

@@ -12,11 +12,12 @@ use toml::de::DeTable;
 pub use self::secret_source::{InvalidSecretSource, SecretSource};
 #[doc(hidden)]
 pub use self::texts::{TextChanges, joined, merged, widenings, without_secrets};
+use rumormq_machine::text_file::{self, TextFileKind};
+
 use super::file::ConfigFile;
 use super::table_edit::multiline_string;
 use super::{Acl, BridgeConfig, Config, Counts, SETTINGS, Section, Setting};
 use crate::sink::SecretAccessPolicy;
-use crate::text_file::{self, TextFileKind};
 
 /// The most bytes of the text, with its access rules.
 pub const TEXT_MAX: usize = 1 << 20;
@@ -103,7 +104,7 @@ impl CommonConfig {
     }
 
     /// Returns the histories that the text declares.
-    pub(crate) fn histories(&self) -> &[crate::history::HistoryConfig] {
+    pub(crate) fn histories(&self) -> &[rumormq_storage::history::HistoryConfig] {
         &self.values.history
     }
 

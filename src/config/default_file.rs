@@ -14,7 +14,7 @@ const SETTINGS_SOURCE_FILES: [&str; 5] = [
     include_str!("../broker/settings/limits.rs"),
     include_str!("../broker/settings/extras.rs"),
     include_str!("../broker/settings/capabilities.rs"),
-    crate::session::LIMITS_SOURCE,
+    rumormq_session::LIMITS_SOURCE,
 ];
 
 const DEFAULT_CONFIG_HEADER: [&str; 3] = [

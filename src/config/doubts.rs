@@ -2,9 +2,10 @@
 
 use std::collections::HashSet;
 
+use rumormq_machine::text_file::{decomposed_warning, is_decomposed};
+use rumormq_rules::why_filter_never_reaches_rule;
+
 use super::{Config, ServerCheck};
-use crate::rules::why_filter_never_reaches_rule;
-use crate::text_file::{decomposed_warning, is_decomposed};
 
 /// Most names that a warning lists.
 const NAMES_PER_WARNING_MAX: usize = 5;

@@ -2,11 +2,10 @@
 
 use std::ops::Range;
 
+use rumormq_machine::text_file::without_rust_type;
 use serde::Deserialize;
 use toml::de::{DeValue, Error, ValueDeserializer};
 use toml::{Spanned, Value};
-
-use crate::text_file::without_rust_type;
 
 pub(super) type TomlElement<'a> = Spanned<DeValue<'a>>;
 

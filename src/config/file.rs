@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
+use rumormq_machine::text_file::{self, TextFileKind};
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue};
 
@@ -11,8 +12,6 @@ use super::element::{TomlElement, text_of};
 use super::list::{TABLE_ARRAY_SPECS, TableArraySpec};
 use super::not_toml::{find_other_broker_line, suggest_toml_fix};
 use super::{Config, ConfigError, Origin, Place, SETTINGS, Section, Setting};
-use crate::text_file::{self, TextFileKind};
-use crate::thin::SmallCodeSort;
 
 /// Most errors that are reported for a file that is not valid TOML.
 const TOML_SYNTAX_ERRORS_MAX: usize = 20;
@@ -111,7 +110,7 @@ impl ConfigParser<'_> {
             return self.file;
         }
         let mut entries: Vec<(TomlKey<'_>, TomlElement<'_>)> = table.into_inner().into_iter().collect();
-        entries.small_code_sort_by_key(|(key, _)| key.span().start);
+        entries.sort_by_key(|(key, _)| key.span().start);
         for (key, value) in entries {
             if self.has_too_many_errors() {
                 break;
@@ -245,7 +244,7 @@ impl ConfigParser<'_> {
 /// Returns the entries in the order of the file. A table is sorted by its keys.
 fn entries_in_file_order<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(&'a TomlKey<'i>, &'a TomlElement<'i>)> {
     let mut entries: Vec<_> = table.iter().collect();
-    entries.small_code_sort_by_key(|(key, _)| key.span().start);
+    entries.sort_by_key(|(key, _)| key.span().start);
     entries
 }
 

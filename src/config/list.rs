@@ -86,7 +86,7 @@ pub(super) const TABLE_ARRAY_SPECS: &[TableArraySpec] = &[
     },
     TableArraySpec {
         name: "rule",
-        keys: keys_of::<crate::rules::RuleConfig>,
+        keys: keys_of::<rumormq_rules::RuleConfig>,
         show: |config| format!("{:?}", config.rule),
         read: |config, table| push(&mut config.rule, table),
         example: &[],

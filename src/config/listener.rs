@@ -5,13 +5,13 @@ use std::fmt;
 use std::net::SocketAddr;
 
 use parking_lot::Mutex;
+use rumormq_access::mountpoint::Mountpoint;
 use toml::Spanned;
 use toml::de::DeValue;
 
 use super::element::{ConfigTableError, text_of};
 use super::value::TextSettingValue;
 use super::{Authenticator, Config, SETTINGS, Setting};
-use crate::access::mountpoint::Mountpoint;
 
 /// A listener for clients. For them it may have some of the node's settings with other values.
 #[derive(Clone, Debug)]

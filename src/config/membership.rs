@@ -2,9 +2,10 @@
 
 use std::net::Ipv6Addr;
 
+use rumormq_storage::store::StoredMembership;
+
 use super::validate::invalid_field_error;
 use super::{Authenticator, Config, ConfigError, PasswordFile};
-use crate::store::StoredMembership;
 
 impl Config {
     /// Returns whether the node keeps its name in its data directory, and its cookie unless the operator gives one.

@@ -70,13 +70,6 @@ pub use table_edit::{JsonTable, TableEdit, TableList};
 pub use table_edit::{TableEditError, basic_string};
 pub use token::{AdminToken, TokenError};
 
-pub use crate::access::Authenticator;
-pub use crate::access::acl::Acl;
-pub use crate::access::edge::GrantConfig;
-pub use crate::access::jwt::JwtKeys;
-pub use crate::access::password::file::PasswordFile;
-use crate::backlog::UNLIMITED;
-pub use crate::backlog::{Overflow as BacklogOverflow, Overflow as ForwardOverflow};
 pub use crate::bridge::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, RenamedTopic};
 pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig, ResponseTopic,
@@ -87,18 +80,25 @@ pub use crate::cluster::network::link_state::TransportChoice;
 use crate::cluster::sites::DEFAULT_SITE;
 pub use crate::cluster::sites::WaitFor;
 pub use crate::edge::EdgeToken;
-pub use crate::history::HistoryConfig;
-pub use crate::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::{ClientCertificates, TlsVersion};
-pub use crate::pki::ServerCheck;
-pub use crate::router::Strategy;
-pub use crate::rules::RuleConfig;
-pub use crate::session::SessionLimits;
 pub use crate::sink::SinkConfig;
-pub use crate::store::Fsync;
-pub use crate::team::{GuestAccess, RoleMapping};
-pub use crate::topic::TopicFilter;
+pub use rumormq_access::Authenticator;
+pub use rumormq_access::acl::Acl;
+pub use rumormq_access::edge::GrantConfig;
+pub use rumormq_access::jwt::JwtKeys;
+pub use rumormq_access::password::file::PasswordFile;
+pub use rumormq_access::team::{GuestAccess, RoleMapping};
+pub use rumormq_machine::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
+pub use rumormq_machine::pki::ServerCheck;
+pub use rumormq_mqtt::topic::TopicFilter;
+pub use rumormq_router::Strategy;
+pub use rumormq_rules::RuleConfig;
+pub use rumormq_session::SessionLimits;
+use rumormq_storage::backlog::UNLIMITED;
+pub use rumormq_storage::backlog::{Overflow as BacklogOverflow, Overflow as ForwardOverflow};
+pub use rumormq_storage::history::HistoryConfig;
+pub use rumormq_storage::store::Fsync;
 
 /// All settings of a node. Start from [`Config::default`] and change what you need.
 ///

@@ -2,10 +2,11 @@
 
 use std::ops::RangeInclusive;
 
+use rumormq_machine::sensitive::Sensitive;
+use rumormq_machine::unit::Unit;
+
 use super::Config;
 use super::value::{NumericSettingValue, TextSettingValue};
-use crate::sensitive::Sensitive;
-use crate::unit::Unit;
 
 /// A field of [`Config`] that an operator can set.
 pub struct Setting {

@@ -3,12 +3,13 @@
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use rumormq_machine::unit::Unit::{self, Bytes, Count, Millis};
+use rumormq_session::SessionLimits;
+
 use super::Config;
 use super::setting::Section::{self, Access, Broker, Cluster, Limits, Listen, Tls, Top};
 use super::setting::{Setting, SettingField};
 use super::value::{NumericSettingValue, TextSettingValue};
-use crate::session::SessionLimits;
-use crate::unit::Unit::{self, Bytes, Count, Millis};
 
 const fn text(
     section: Section,

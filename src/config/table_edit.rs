@@ -8,7 +8,6 @@ use serde_json::{Map, Value};
 use toml::de::DeTable;
 
 use super::element::TomlElement;
-use crate::thin::SmallCodeSort;
 
 /// A table of TOML, as JSON.
 pub type JsonTable = Map<String, Value>;
@@ -97,7 +96,7 @@ impl TableEdit {
             }
             (Some(at), to) => {
                 let mut replacements = self.replacements(&edited, at).ok_or_else(unwritable)?;
-                replacements.small_code_sort_by_key(|(range, _)| (range.start, range.end));
+                replacements.sort_by_key(|(range, _)| (range.start, range.end));
                 for (range, new) in replacements.into_iter().rev() {
                     edited.replace_range(range, &new);
                 }
@@ -209,7 +208,7 @@ fn has_null(value: &Value) -> bool {
 
 pub(super) fn format_toml_lines<'a>(entries: impl Iterator<Item = (&'a String, &'a Value)>) -> String {
     let mut entries: Vec<_> = entries.collect();
-    entries.small_code_sort_by_key(|(key, _)| {
+    entries.sort_by_key(|(key, _)| {
         FIRST_KEYS_IN_NEW_TABLE.iter().position(|it| it == key).unwrap_or(usize::MAX)
     });
     entries.into_iter().map(|entry| format_toml_entry(entry) + "\n").collect()

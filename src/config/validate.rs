@@ -5,8 +5,9 @@ mod topic_classes;
 
 use std::collections::BTreeSet;
 
+use rumormq_rules::most_similar_name;
+
 use super::{Authenticator, ClientListener, Config, ConfigError, Origin, SETTINGS, advertised};
-use crate::rules::most_similar_name;
 
 impl Config {
     /// Checks every field, and whether the fields fit together. Returns the first error.

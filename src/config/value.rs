@@ -9,20 +9,21 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::Authenticator;
+use rumormq_access::acl::Acl;
+use rumormq_access::jwt::JwtKeys;
+use rumormq_access::password::file::PasswordFile;
+use rumormq_machine::http_client::{ServiceHeaders, ServiceUrl};
+use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_router::Strategy;
+use rumormq_storage::backlog::Overflow;
+
 use super::OverlappingSubscriptions;
 use super::{AdminToken, ClientCertificates, Cookie, Fsync, HostPort, LogFilter, LogFormat, NodeName};
 use super::{SecretSource, TopicFilter, TransportChoice, WaitFor};
-use crate::access::Authenticator;
-use crate::access::acl::Acl;
-use crate::access::jwt::JwtKeys;
-use crate::access::password::file::PasswordFile;
-use crate::backlog::Overflow;
 use crate::broker::{ResponseTopic, ServerReference};
-use crate::codec::packet::QoS;
-use crate::http_client::{ServiceHeaders, ServiceUrl};
 use crate::net::PageOrigin;
-use crate::router::Strategy;
-use crate::text_file::{self, TextFileKind};
 use ipnet::IpNet;
 
 /// A value that can be compared with another value of its type and be replaced by it.

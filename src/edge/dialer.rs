@@ -5,15 +5,15 @@ use std::io;
 use std::sync::Arc;
 
 use hyper::Uri;
+use rumormq_machine::http_client::ServerConnector;
+use rumormq_machine::pki::{client_config, client_config_with, explain_client_tls_error};
+use rumormq_machine::socket;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::token::{EdgeToken, HubAddress};
-use crate::http_client::ServerConnector;
-use crate::machine::socket;
 use crate::net::packet_stream::Stream;
 use crate::net::web_socket::WebSocketClient;
-use crate::pki::{client_config, client_config_with, explain_client_tls_error};
 
 /// The most bytes that wait in TLS. A ping cannot overtake them.
 const TLS_UNSENT_BYTES_MAX: usize = 8 << 10;

@@ -10,12 +10,12 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
+use rumormq_access::edge::EdgeTopics;
+use rumormq_access::lane::{EdgePriorityLane, PriorityLaneTopics};
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_rules::sparkplug::{SPARKPLUG_CERTIFICATE_PREFIX, birth_topic_of_certificate};
+
 use super::EdgeControlMessage;
-use crate::access::edge::EdgeTopics;
-use crate::access::lane::{EdgePriorityLane, PriorityLaneTopics};
-use crate::sparkplug::{SPARKPLUG_CERTIFICATE_PREFIX, birth_topic_of_certificate};
-use crate::thin::CollectBTree;
-use crate::topic::{Topic, TopicFilter};
 
 /// The time from a connect to the first round, in which backlogs show, and the time between two rounds.
 const RETAINED_SYNC_ROUND_DELAYS: (Duration, Duration) =
@@ -246,7 +246,7 @@ impl EdgeRetainedMirror {
         {
             let is_of_way = |topic: &&String| way.matches_edge_topic(topic);
             let mut cleared: BTreeSet<&str> =
-                inventory.keys().filter(is_of_way).map(String::as_str).collect_set();
+                inventory.keys().filter(is_of_way).map(String::as_str).collect();
             for_each_retained_digest(way, store, &mut |topic, digest, change| {
                 cleared.remove(topic);
                 if inventory.get(topic).map_or(!is_full, |theirs| *theirs != digest) && change <= last_change
@@ -325,7 +325,7 @@ pub(super) fn fuzz(mut data: &[u8]) {
         ["u/#", "d/#", "c/+"].map(|filter| vec![TopicFilter::parse(filter).expect("a filter")]);
     let (topics, now) = (
         EdgeTopics { prefix: "e/1/".to_owned(), up, down, common, urgent: Vec::new() },
-        crate::machine::clock::now(),
+        rumormq_machine::clock::now(),
     );
     let store = BTreeMap::from(
         ["e/1/u", "e/1/d/a", "e/2/d/a", "c/a"].map(|topic| (topic.to_owned(), "x".to_owned())),

@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use rumormq_access::edge::{EdgeTopics, edge_session_client_id};
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::{clock, spawn_blocking};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
 use super::mirror::{EdgeRetainedMirror, RetainedMirrorOutput, RetainedMirrorStore};
 use super::{EdgeControlMessage, EdgeSelfReport};
-use crate::access::edge::{EdgeTopics, edge_session_client_id};
-use crate::access::lane::EdgePriorityLane;
 use crate::broker::{
     Broker, EDGE_CONTROL_TOPIC, EdgeLink, EdgeRights, Kick, RetainedMessages, edge_status_topic,
 };
-use crate::codec::packet::QoS;
-use crate::machine::{clock, spawn_blocking};
-use crate::topic::{Topic, TopicFilter};
 
 /// The shortest time between two turns, and the time between two reviews of the edges' sessions.
 const EDGE_SERVICE_LOOP_PAUSE: Duration = Duration::from_millis(50);

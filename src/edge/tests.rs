@@ -1,11 +1,12 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use rumormq_access::edge::EdgeTopics;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_mqtt::topic::TopicFilter;
+
 use super::mirror::{EdgeRetainedMirror, RetainedMirrorOutput};
 use super::{EdgeControlMessage, EdgeToken, HubAddress};
-use crate::access::edge::EdgeTopics;
-use crate::access::lane::EdgePriorityLane;
-use crate::topic::TopicFilter;
 
 type Values = BTreeMap<String, String>;
 

@@ -5,12 +5,11 @@ use std::net::IpAddr;
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use hyper::Uri;
+use rumormq_access::edge::EdgeTopics;
+use rumormq_access::token_text::{self, TokenTextError, new_secret};
+use rumormq_mqtt::topic::check_name;
 use serde::{Deserialize, Serialize};
 use tokio_rustls::rustls::RootCertStore;
-
-use crate::access::edge::EdgeTopics;
-use crate::access::token_text::{self, TokenTextError, new_secret};
-use crate::topic::check_name;
 
 const EDGE_TOKEN_PREFIX: &str = "rumormq-edge-1.";
 /// The most addresses and authorities.

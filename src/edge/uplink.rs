@@ -5,6 +5,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use rumormq_access::edge::{EdgeTopics, edge_session_client_id};
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_access::token_text::new_secret;
+use rumormq_machine::spawn_blocking;
+use rumormq_mqtt::codec::encode_or_empty;
+use rumormq_mqtt::codec::packet::{
+    ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS,
+};
+use rumormq_mqtt::topic::Topic;
+use rumormq_storage::store::DataDir;
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::watch;
@@ -12,22 +22,12 @@ use tokio::sync::watch;
 use super::dialer::HubDialer;
 use super::token::EdgeToken;
 use super::{EdgeControlMessage, EdgeSelfReport};
-use crate::access::edge::{EdgeTopics, edge_session_client_id};
-use crate::access::lane::EdgePriorityLane;
-use crate::access::token_text::new_secret;
 use crate::broker::{
     BRIDGE_KEEP_ORDER_PROPERTY, EDGE_COMPRESSION_PROPERTY, EDGE_CONTROL_TOPIC, EDGE_GRANT_PROPERTY,
     EDGE_URGENT_SESSION_PROPERTY, Limits,
 };
-use crate::codec::encode_or_empty;
-use crate::codec::packet::{
-    ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, Publish, QoS,
-};
-use crate::machine::spawn_blocking;
 use crate::net::compression::{COMPRESSED_STREAM_FIRST_BYTE, CompressibleStream};
 use crate::net::packet_stream::PacketStream;
-use crate::store::DataDir;
-use crate::topic::Topic;
 
 /// The time between two pings. Proxies such as nginx close a connection that is silent for a minute.
 pub const UPLINK_KEEP_ALIVE: Duration = Duration::from_secs(30);

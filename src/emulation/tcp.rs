@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use crate::machine::socket::TCP_SEGMENT_BYTES_MAX;
+use rumormq_machine::socket::TCP_SEGMENT_BYTES_MAX;
 
 /// The size of a header with timestamps.
 pub(super) const TCP_HEADER_BYTES: usize = 20 + TCP_TIMESTAMP_OPTION_BYTES;

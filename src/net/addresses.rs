@@ -8,11 +8,11 @@ use std::time::{Duration, Instant};
 
 use ipnet::IpNet;
 use parking_lot::Mutex;
+use rumormq_access::single_user_network_of;
+use rumormq_machine::clock;
 
 use super::token_bucket::TokenBucket;
-use crate::access::single_user_network_of;
 use crate::broker::RateLimits;
-use crate::machine::clock;
 
 /// The addresses with connections.
 #[derive(Debug, Default)]

@@ -7,6 +7,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_machine::log_throttle::LogThrottle;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::addresses::{AddressPermit, ConnectionsByAddress};
@@ -15,8 +17,6 @@ use super::proxy::TrustedProxies;
 use super::token_bucket::TokenBucket;
 use crate::broker::Broker;
 use crate::cluster::transport::Handshakes;
-use crate::log_throttle::LogThrottle;
-use crate::machine::clock;
 
 /// Most handshakes of clients that run at a time, on all listeners.
 const CONCURRENT_HANDSHAKES_MAX: usize = 4096;
@@ -108,7 +108,7 @@ impl Drop for ConnectionCountGuard {
 impl ConnectionAdmission {
     /// Creates the admission of clients to a broker, within its limits. `proxies` may connect on behalf of clients.
     pub fn new(broker: Arc<Broker>, proxies: TrustedProxies) -> Arc<ConnectionAdmission> {
-        let files = crate::machine::client_sockets_max();
+        let files = rumormq_machine::client_sockets_max();
         Arc::new(ConnectionAdmission {
             files,
             broker,

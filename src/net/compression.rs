@@ -12,13 +12,13 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
+use rumormq_machine::pki::revocation::VerifiedClientCertificate;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use zstd::stream::raw::{CParameter, DParameter, Decoder, Operation};
 use zstd::stream::write::Encoder;
 
 use super::transport::ClientTransport;
 use crate::broker::client::DirectSocketWrite;
-use crate::pki::revocation::VerifiedClientCertificate;
 
 /// The first byte of a compressed stream. No CONNACK begins with it.
 pub const COMPRESSED_STREAM_FIRST_BYTE: u8 = 0x28;

@@ -5,11 +5,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::clock;
+use rumormq_machine::socket::SocketListener;
+
 use super::admission::{ConnectionAdmission, ListenerPort};
 use super::opening;
 use super::protocol::ListenerTransportProtocol;
-use crate::machine::clock;
-use crate::machine::socket::SocketListener;
 
 /// A bound address for clients.
 pub struct Listener {

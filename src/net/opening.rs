@@ -5,14 +5,15 @@ use std::future::Future;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use rumormq_machine::clock;
+use rumormq_machine::socket::SocketStream;
+
 use super::admission::{ConnectionAdmission, ConnectionPermit};
 use super::connection::ConnectionTask;
 use super::opening_error::TransportHandshakeError;
 use super::protocol::ListenerTransportProtocol;
 use super::transport::{ClientTransport, TcpTransport};
 use super::web_socket::WebSocket;
-use crate::machine::clock;
-use crate::machine::socket::SocketStream;
 
 /// Serves an accepted connection on its own task.
 pub(super) fn serve(

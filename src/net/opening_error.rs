@@ -24,7 +24,7 @@ pub enum TransportHandshakeError {
     #[error("{0} sends a PROXY protocol header and is not in --trusted-proxies")]
     UntrustedProxy(IpAddr),
     /// The peer closed the connection, or broke the TLS protocol.
-    #[error("TLS: {}", crate::pki::explain_tls_error(.0))]
+    #[error("TLS: {}", rumormq_machine::pki::explain_tls_error(.0))]
     Tls(io::Error),
     /// The peer did not request a WebSocket for MQTT.
     #[error("WebSocket: {0}")]

@@ -5,12 +5,12 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
 use tokio::time::Sleep;
 
 use super::token_bucket::TokenBucket;
 use crate::broker::RateLimits;
-use crate::codec;
-use crate::machine::clock;
 
 /// The limits of one connection. A connection without limits has none.
 pub(super) struct ConnectionRateLimits {

@@ -3,9 +3,8 @@
 use std::io;
 
 use bytes::{Buf, Bytes, BytesMut};
+use rumormq_mqtt::codec;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadHalf, WriteHalf, split};
-
-use crate::codec;
 
 /// A transport to a broker.
 pub trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}

@@ -13,11 +13,11 @@ use std::net::{IpAddr, SocketAddr};
 
 use ipnet::IpNet;
 use proxy_header::{ParseConfig, ProxyHeader};
+use rumormq_machine::socket::SocketStream;
 use tokio::io::AsyncReadExt;
 
 use super::opening_error::TransportHandshakeError;
 use super::transport::TcpTransport;
-use crate::machine::socket::SocketStream;
 
 /// Longest header that is read, in bytes. The addresses take at most 52 of them. The rest is other information from the
 /// proxy, which is skipped.

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use rumormq_mqtt::codec::DecodeError;
+use rumormq_mqtt::codec::packet::{ProtocolVersion, ReasonCode};
+
 use crate::broker::DisconnectReason;
 use crate::broker::connection::PacketCloseReason;
-use crate::codec::DecodeError;
-use crate::codec::packet::{ProtocolVersion, ReasonCode};
 
 /// The reason why a connection is no longer read.
 #[derive(Debug)]

@@ -11,6 +11,11 @@ use std::task::{Context, Poll};
 use std::time::SystemTime;
 
 use parking_lot::RwLock;
+use rumormq_machine::clock;
+use rumormq_machine::pki::revocation::{RevokedCertificates, VerifiedClientCertificate};
+use rumormq_machine::pki::{
+    PkiFileError, certificate, complete_chain_from_pool, files, has_issuer, tls_cryptography,
+};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_rustls::rustls::crypto::ring::Ticketer;
 use tokio_rustls::rustls::server::danger::ClientCertVerifier;
@@ -20,9 +25,6 @@ use tokio_rustls::{TlsAcceptor, server};
 
 use super::opening_error::TransportHandshakeError;
 use super::transport::{ClientTransport, TcpTransport};
-use crate::machine::clock;
-use crate::pki::revocation::{RevokedCertificates, VerifiedClientCertificate};
-use crate::pki::{PkiFileError, certificate, complete_chain_from_pool, files, has_issuer, tls_cryptography};
 
 static ONLY_NEWEST: [&SupportedProtocolVersion; 1] = [&version::TLS13];
 

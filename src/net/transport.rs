@@ -7,11 +7,11 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
+use rumormq_machine::pki::revocation::VerifiedClientCertificate;
+use rumormq_machine::socket::{SocketReader, SocketStream, SocketWriter};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use crate::broker::client::DirectSocketWrite;
-use crate::machine::socket::{SocketReader, SocketStream, SocketWriter};
-use crate::pki::revocation::VerifiedClientCertificate;
 
 /// A stream that carries MQTT.
 pub trait ClientTransport: AsyncRead + AsyncWrite + Unpin + Send + 'static {

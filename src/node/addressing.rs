@@ -3,11 +3,11 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use rumormq_gossip::NodeName;
+use rumormq_machine::socket;
 
 use crate::cluster::network::addresses::{MDNS_SEED, NetworkRanks, OwnAddressSettings, listening_at};
 use crate::cluster::network::link::AdvertisedAddresses;
 use crate::config::{Config, ConfigError, advertised};
-use crate::machine::socket;
 
 /// The addresses of a node at its start.
 pub(super) struct OwnAddresses {

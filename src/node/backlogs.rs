@@ -3,16 +3,16 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_storage::backlog::BacklogSize;
+use rumormq_storage::backlog::LossReport;
+
 use crate::admin::view::LossView;
 use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ReceiverKind};
-use crate::backlog::BacklogSize;
-use crate::backlog::LossReport;
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::Cluster;
-use crate::machine::clock::InstantWallConverter;
 use crate::sink::Sinks;
-use crate::thin::SmallCodeSort;
 
 /// Returns the budgets, the losses and the `limit` largest backlogs. Unless that is 0, it reads each session briefly.
 pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usize) -> BacklogsView {
@@ -94,11 +94,11 @@ pub(super) fn list(broker: &Broker, cluster: &Cluster, sinks: &Sinks, limit: usi
 fn clients_with_largest_backlogs(broker: &Broker, limit: usize) -> impl Iterator<Item = Arc<Client>> {
     let mut all: Vec<_> =
         broker.sessions.clients().map(|it| (it.queued_bytes().0, it)).filter(|it| it.0 > 0).collect();
-    all.small_code_sort_by_key(|(bytes, _)| Reverse(*bytes));
+    all.sort_by_key(|(bytes, _)| Reverse(*bytes));
     all.into_iter().take(limit).map(|(_, client)| client)
 }
 
 fn keep_largest(backlogs: &mut Vec<BacklogView>, limit: usize) {
-    backlogs.small_code_sort_by_key(|backlog| Reverse(backlog.bytes));
+    backlogs.sort_by_key(|backlog| Reverse(backlog.bytes));
     backlogs.truncate(limit);
 }

@@ -5,13 +5,14 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::SubscriptionFilter;
+
 use super::clients::ClientPages;
 use crate::admin::view::{AccessBackup, BackupPage, Encoded, RestoredView, RetainedBackup, SessionBackup};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, next_page};
 use crate::broker::{BackupKeyKind, Broker, RestoreSkipReason, RestoredMessages, SessionsBackup};
 use crate::cluster::Cluster;
-use crate::machine::clock;
-use crate::topic::SubscriptionFilter;
 
 /// Bytes after which a page ends. It has more if the last session is large.
 const BACKUP_PAGE_BYTES: usize = 4 << 20;

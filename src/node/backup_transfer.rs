@@ -14,6 +14,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rumormq_machine::text_file::TextFileKind;
+use rumormq_machine::{clock, spawn};
 use serde::{Deserialize, Serialize};
 use tokio::task::AbortHandle;
 
@@ -21,8 +23,6 @@ use crate::admin::view::{BackupList, BackupPage};
 use crate::admin::{Guard, MemberPageError, MemberPageRequest};
 use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, NoResponseReason, RequestFormat};
-use crate::machine::{clock, spawn};
-use crate::text_file::TextFileKind;
 
 /// The longest time for a transfer. The member drops the page after it.
 const BACKUP_PAGE_TRANSFER_TIMEOUT: Duration = Duration::from_secs(60);

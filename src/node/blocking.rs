@@ -1,6 +1,6 @@
 //! Work that blocks its thread, such as that with the disk.
 
-use crate::machine::spawn_blocking;
+use rumormq_machine::spawn_blocking;
 
 /// Does the work on a thread that may block. Panics go on here.
 pub(super) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {

@@ -2,9 +2,10 @@
 
 use std::fs;
 
-use crate::backlog::BacklogBudget;
+use rumormq_storage::backlog::BacklogBudget;
+use rumormq_storage::store::StateFile;
+
 use crate::config::Config;
-use crate::store::StateFile;
 
 /// The memory that is assumed of a machine that does not tell.
 const ASSUMED_MEMORY: usize = 1 << 30;

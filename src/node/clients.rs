@@ -3,12 +3,13 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use rumormq_mqtt::codec::packet::ProtocolVersion;
+
 use super::sorted_pages::{NamedEntry, SortedPaginationCache};
 use crate::admin::view::{ClientView, ClientsPage, SubscriptionView, SubscriptionsPage};
 use crate::admin::{ClientsQuery, FirstEntries, PageRange, SubscriptionsQuery};
 use crate::broker::client::Client;
 use crate::broker::{Broker, ClientSummary};
-use crate::codec::packet::ProtocolVersion;
 
 /// The ordered list of clients, which is read page by page.
 pub(super) type ClientPages = SortedPaginationCache<ClientsQuery, Arc<Client>>;

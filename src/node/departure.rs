@@ -4,10 +4,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
 use tokio::sync::Notify;
 
 use crate::admin::{DrainStage, DrainView, LeaveRequest};
-use crate::machine::clock;
 
 /// The timing of a drain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,6 +9,8 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+
 use super::departure::{DrainPlan, DrainProgress, NodeShutdownState};
 use crate::admin::DrainStage;
 use crate::broker::client::Client;
@@ -16,7 +18,6 @@ use crate::broker::{Broker, ClientDrainState};
 use crate::cluster::Cluster;
 use crate::cluster::handover::DrainTarget;
 use crate::cluster::observe::LongWorkKind;
-use crate::machine::clock;
 
 /// How long a drained node stays, so that its progress can still be read.
 pub(super) const LINGER_AFTER_DRAIN: Duration = Duration::from_secs(1);

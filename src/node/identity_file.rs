@@ -7,7 +7,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use prometheus::{IntCounter, Registry};
+use rumormq_custody::saver::DISK_HANGS_AFTER;
 use rumormq_gossip::{Incarnation, NodeName};
+use rumormq_machine::clock;
+use rumormq_machine::spawn;
+use rumormq_storage::store::LastIncarnationState;
+use rumormq_storage::store::{DataDir, FoundIdentity, StoreError, StoredIdentity, StoredMembers};
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
@@ -16,11 +21,6 @@ use super::saver::UnsyncedMark;
 use crate::broker::Broker;
 use crate::cluster::{Cluster, wakeups};
 use crate::config::Config;
-use crate::custody::saver::DISK_HANGS_AFTER;
-use crate::machine::clock;
-use crate::machine::spawn;
-use crate::store::LastIncarnationState;
-use crate::store::{DataDir, FoundIdentity, StoreError, StoredIdentity, StoredMembers};
 
 /// Time between two checks for changes. New members are written at once: after a crash, a node that knows none
 /// serves its clients as if it were alone.
@@ -191,7 +191,7 @@ impl IdentityWriter {
             failing: false,
             errors,
             is_founder: config.new_cluster,
-            boot: crate::machine::boot_id(),
+            boot: rumormq_machine::boot_id(),
         };
         IdentityWriter { stop, task: spawn(book.write_until_stopped(stopping)), lacks_stored_state }
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use rumormq_machine::pki::revocation::RevokedCertificates;
 
 use super::StartError;
 use crate::broker::Limits;
@@ -13,7 +14,6 @@ use crate::cluster::Cluster;
 use crate::config::{ClientListener, Config, ListenerProtocol};
 use crate::net::tls::{ListenerTlsFileError, ReloadableTlsConfig, TlsConfig};
 use crate::net::{AllowedWebOrigins, Listener, ListenerTransportProtocol};
-use crate::pki::revocation::RevokedCertificates;
 
 /// The name under which the HTTP API has its certificate. No listener for clients may have it.
 const API_LISTENER_NAME: &str = "http";

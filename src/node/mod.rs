@@ -36,18 +36,20 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_access::AccessControl;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
 use rumormq_gossip::{IncarnationId, LaneLimits, NodeName};
+use rumormq_storage::backlog::BlockStore;
 use tokio::task::JoinHandle;
 
-use crate::access::AccessControl;
 use crate::admin::view::{InvitationRequest, NewInvitationView};
 use crate::admin::{Guard, HttpServer, NodeView, RunningHttpServer};
-use crate::backlog::BlockStore;
 use crate::bridge::{BridgeSetupError, Bridges};
 use crate::broker::client::BrokerCloseReason;
 use crate::broker::{Broker, Limits, ProcessLoadSample};
 pub use crate::broker::{Published, Unpublished};
+use rumormq_machine::{clock, spawn, spawn_blocking};
+
 use crate::cluster::network::link::{LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::replicas::ReplicaScope;
@@ -57,13 +59,13 @@ use crate::cluster::wakeups::WAITING_JOB_TICK_EVERY;
 use crate::cluster::{Cluster, ClusterConfig, ClusterSockets, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};
-use crate::machine::{clock, spawn, spawn_blocking};
-pub use crate::message::Message;
+pub use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::Topic;
+use rumormq_storage::store::{Fsync, StoreError, StoredIdentity};
+
 use crate::net::tls::ListenerTlsFileError;
 use crate::net::{ConnectionAdmission, TrustedProxies};
 use crate::sink::Sinks;
-use crate::store::{Fsync, StoreError, StoredIdentity};
-use crate::topic::Topic;
 use addressing::OwnAddresses;
 use authentication::AuthenticationServices;
 use configuration::{BridgePlacement, ConfigApplier};
@@ -793,7 +795,7 @@ async fn tick(broker: Arc<Broker>, audit: Arc<AuditWriter>) {
                 .await,
         );
         if broker.intake.watches_load() {
-            let memory = crate::machine::resident_bytes().unwrap_or(0);
+            let memory = rumormq_machine::resident_bytes().unwrap_or(0);
             broker.intake.note_load(ProcessLoadSample { memory, lag });
         }
         broker.handle_tick(clock::now());
@@ -843,7 +845,7 @@ fn cluster_config(
         awaits_cluster: false,
         remembered: start.members.clone(),
         is_diskless: config.data_dir.is_none(),
-        last_run: crate::store::LastIncarnationState {
+        last_run: rumormq_storage::store::LastIncarnationState {
             time_ms: start.last_run.time_ms.min(if config.trust_clock {
                 clock::cluster_ms()
             } else {

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::{clock, spawn_in};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::MessageRun;
 use tokio::task::JoinSet;
 
-use crate::backlog::MessageRun;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
-use crate::machine::{clock, spawn_in};
-use crate::topic::SubscriptionFilter;
 
 /// The time between two offers of all backlogs of groups, which finds members that have come within reach.
 const GROUP_BACKLOG_OFFER_EVERY: Duration = Duration::from_millis(100);

@@ -2,13 +2,13 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
+use rumormq_rules::Value;
+
 use super::requests::{ActOnSink, GetSinks, split};
 use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkView, SinksView};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
-use crate::rules::Value;
 use crate::sink::{SinkStatus, Sinks};
-use crate::thin::SmallCodeSort;
 
 /// The most dead letters in an answer.
 const SHOWN_DEAD_LETTERS_MAX: usize = 100;
@@ -57,9 +57,9 @@ pub(super) async fn cluster_sinks_view(mut view: SinksView, cluster: &Cluster) -
         view.sinks.extend(part.sinks);
         view.rules.extend(part.rules);
     }
-    view.sinks.small_code_sort_by(|one, other| one.name.cmp(&other.name));
+    view.sinks.sort_by(|one, other| one.name.cmp(&other.name));
     view.sinks.dedup_by(|part, sum| part.name == sum.name && accumulate_sink_view(sum, std::mem::take(part)));
-    view.rules.small_code_sort_by(|one, other| one.name.cmp(&other.name));
+    view.rules.sort_by(|one, other| one.name.cmp(&other.name));
     view.rules.dedup_by(|part, sum| part.name == sum.name && accumulate_rule_view(sum, part));
     view
 }

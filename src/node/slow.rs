@@ -4,10 +4,11 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+
 use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
 use crate::admin::{FirstEntries, SlowQuery};
 use crate::broker::{Broker, ClientBacklogLag};
-use crate::machine::clock;
 
 /// The time from which on a client is slow, if neither the request nor the setting has one.
 const SLOW_CLIENT_DEFAULT_THRESHOLD: Duration = Duration::from_secs(1);

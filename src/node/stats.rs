@@ -3,12 +3,12 @@
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
 
 use super::members::{link_kind_and_relay, state_of};
 use crate::admin::view::{NodeStats, PeerStats};
 use crate::broker::{Broker, BrokerGauges};
 use crate::cluster::{Cluster, ClusterStatus};
-use crate::machine::clock;
 
 /// Data that is kept between two requests.
 pub(super) struct NodeStatsCache {

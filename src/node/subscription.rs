@@ -6,15 +6,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-
-use crate::broker::Broker;
-use crate::codec;
-use crate::codec::packet::{
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{
     Ack, Connect, Packet, PacketId, Properties, PropertySet, ProtocolVersion, QoS, ReasonCode,
     RetainHandling, Subscribe, SubscriptionOptions,
 };
-use crate::machine::clock;
-use crate::message::{ApplicationMessage, Message};
+use rumormq_mqtt::message::{ApplicationMessage, Message};
+
+use crate::broker::Broker;
 use crate::net::packet_stream::PacketStream;
 use crate::net::pipe;
 
@@ -162,10 +162,11 @@ fn connect() -> Packet<'static> {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_mqtt::topic::Topic;
+
     use super::*;
     use crate::broker::client::BrokerCloseReason;
     use crate::broker::{Capabilities, Limits};
-    use crate::topic::Topic;
 
     async fn publish(broker: &Broker, topic: &str, payload: &str, retain: bool) {
         let mut message = Message::new(Topic::new(topic).unwrap(), payload);

@@ -4,12 +4,11 @@
 use std::path::{Path, PathBuf};
 
 use ring::digest::{SHA256, digest};
+use rumormq_machine::pki::certificate::{self, CertificateExpiry};
+use rumormq_machine::pki::files;
+use rumormq_machine::text_file::{self, TextFileKind};
 
 use crate::config::{Change, Config, Counts};
-use crate::pki::certificate::{self, CertificateExpiry};
-use crate::pki::files;
-use crate::text_file::{self, TextFileKind};
-use crate::thin::SmallCodeSort;
 
 /// Most certificates of a file whose end is kept: those that end first. A system's file of authorities has hundreds.
 const CERT_EXPIRIES_PER_FILE_MAX: usize = 20;
@@ -106,7 +105,7 @@ impl TlsFilesInUse {
         let certificates = has_certificates.then(|| files::certificates(path, "").ok()).flatten();
         let mut expiries: Vec<CertificateExpiry> =
             certificates.iter().flatten().filter_map(certificate::expiry).collect();
-        expiries.small_code_sort_by_key(|expiry| expiry.at);
+        expiries.sort_by_key(|expiry| expiry.at);
         expiries.truncate(CERT_EXPIRIES_PER_FILE_MAX);
         self.0.push(TlsFileInUse { key, path: path.to_owned(), counts, digest, expiries });
     }

@@ -7,7 +7,15 @@ use std::time::Duration;
 
 use futures_util::future::{FusedFuture, FutureExt};
 use parking_lot::Mutex;
+use rumormq_access::bans::{Ban, BanTarget};
+use rumormq_custody::saver::{DISK_HANGS_AFTER, DISK_STALLS_AFTER};
 use rumormq_gossip::{Head, IncarnationId, LaneStatus, MemberState as State, MemberStatus, NodeName};
+use rumormq_machine::{clock, spawn};
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::observation::top_topics::{Counted, CountsFull};
+use rumormq_router::observation::trace::{Order, TracePart, TracerFull};
+use rumormq_router::{GroupMemberCount, MatchingFilter, PeerIndex};
 use tokio::sync::watch;
 use tokio::sync::{mpsc, oneshot};
 
@@ -20,7 +28,6 @@ use super::metrics::gateway;
 use super::sinks;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
-use crate::access::bans::{Ban, BanTarget};
 use crate::admin::view::BacklogsView;
 use crate::admin::view::ReloadAnswer;
 use crate::admin::view::SitesView;
@@ -42,15 +49,7 @@ use crate::cluster::requests::EncodedRequest;
 use crate::cluster::sets::REPLICATED_SET_SPECS;
 use crate::cluster::sets::is_set_shown_in_status;
 use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
-use crate::custody::saver::{DISK_HANGS_AFTER, DISK_STALLS_AFTER};
-use crate::machine::{clock, spawn};
-use crate::message::Message;
-use crate::observation::top_topics::{Counted, CountsFull};
-use crate::observation::trace::{Order, TracePart, TracerFull};
-use crate::router::{GroupMemberCount, MatchingFilter, PeerIndex};
 use crate::sink::Sinks;
-use crate::thin::{CollectBTree, SmallCodeSort};
-use crate::topic::Topic;
 
 /// The longest wait until a change of users, bans, edges or the configuration is written.
 const ADMIN_CHANGE_STORE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -145,7 +144,7 @@ impl NodeView for NodeApiBackend {
             state: outside_state(&roster, name),
             ..member_view_without_state(name)
         }));
-        members.small_code_sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
+        members.sort_by(|a, b| (&a.name, a.incarnation).cmp(&(&b.name, b.incarnation)));
         ClusterView {
             node: me.name.to_string(),
             incarnation: me.incarnation.0,
@@ -172,11 +171,14 @@ impl NodeView for NodeApiBackend {
         let matching = self.broker.router.matching_filters(topic);
         let indices = matching.iter().flat_map(|matching| matching.peers.iter());
         let (live, gone) = self.cluster.sets.live_and_down_incarnations(indices);
-        let names = |matching: &MatchingFilter,
-                     among: &BTreeMap<PeerIndex, IncarnationId>|
-         -> BTreeSet<String> {
-            matching.peers.iter().filter_map(|index| Some(among.get(&index)?.name.to_string())).collect_set()
-        };
+        let names =
+            |matching: &MatchingFilter, among: &BTreeMap<PeerIndex, IncarnationId>| -> BTreeSet<String> {
+                matching
+                    .peers
+                    .iter()
+                    .filter_map(|index| Some(among.get(&index)?.name.to_string()))
+                    .collect::<BTreeSet<_>>()
+            };
         let (mut matches, mut away) = (Vec::new(), Vec::new());
         for matching in matching {
             let mut nodes = names(&matching, &live);
@@ -191,8 +193,8 @@ impl NodeView for NodeApiBackend {
             }
         }
         matches.extend(self.matching_shares(topic, &me));
-        matches.small_code_sort();
-        away.small_code_sort();
+        matches.sort();
+        away.sort();
         MatchView { topic: topic.as_str().to_owned(), matches, away }
     }
 
@@ -519,7 +521,7 @@ impl NodeApiBackend {
                 let incarnation_id = incarnation_ids.get(&peer.peer)?;
                 Some((incarnation_id.name.to_string(), peer.members.total()))
             });
-            let mut members: BTreeMap<String, u32> = visible.collect_map();
+            let mut members: BTreeMap<String, u32> = visible.collect();
             if share.members != GroupMemberCount::default() {
                 members.insert(me.to_string(), share.members.total());
             }
@@ -586,7 +588,7 @@ fn member(status: &MemberStatus) -> MemberView {
         .iter()
         .filter(|lane| is_set_shown_in_status(lane.set, lane.known.seq))
         .map(|lane| (REPLICATED_SET_SPECS[usize::from(lane.set.0)].name.to_owned(), set(lane)))
-        .collect_map();
+        .collect();
     MemberView {
         name: status.replica.name.to_string(),
         incarnation: status.replica.incarnation.0,
@@ -613,7 +615,7 @@ fn own(snapshot: &ClusterStatus) -> MemberView {
         .zip(&snapshot.heads)
         .filter(|(_, (set, head))| is_set_shown_in_status(*set, head.seq));
     let sets: BTreeMap<String, SetView> =
-        named.map(|(set, (_, head))| (set.name.to_owned(), view(head))).collect_map();
+        named.map(|(set, (_, head))| (set.name.to_owned(), view(head))).collect();
     MemberView {
         name: snapshot.me.name.to_string(),
         incarnation: snapshot.me.incarnation.0,

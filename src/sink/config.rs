@@ -5,6 +5,9 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::pki::ServerCheck;
+use rumormq_mqtt::topic::{Topic, TopicFilter, check_name, discouraged_character};
+use rumormq_rules::{RuleConfig, Statement};
 use serde::Deserialize;
 
 use super::credentials::{
@@ -14,9 +17,6 @@ use super::delivery::SINK_BATCH_BYTES_MAX;
 use super::keys::{SinkTable, sink_target_kind};
 use super::targets::TargetConfig;
 use crate::cluster::sites::SiteHandshakeSettings;
-use crate::pki::ServerCheck;
-use crate::rules::{RuleConfig, Statement};
-use crate::topic::{Topic, TopicFilter, check_name, discouraged_character};
 
 /// The rows and bytes of a batch for InfluxDB. Version 3 answers once a second, when it flushes its log, also on the paths
 /// of the older versions. So one batch is all that a sink writes in a second. The server takes 10 MiB in a request.

@@ -6,6 +6,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::clock;
+use rumormq_machine::sensitive::Sensitive;
+use rumormq_rules::Row;
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
@@ -14,9 +17,6 @@ use super::writing::{TargetUnavailable, WriteAttemptOutcome, WriteFailure, Write
 use super::{SinkConfig, Sinks};
 use crate::broker::StoredRow;
 use crate::cluster::requests::{InterNodeRequest, NoResponseReason, RequestClass, RequestFormat};
-use crate::machine::clock;
-use crate::rules::Row;
-use crate::sensitive::Sensitive;
 
 /// The bytes of the first batch. A batch takes about [`FORWARDED_BATCH_TARGET_TIME`], so that it does not hold up a thin WAN link.
 const FIRST_FORWARDED_BATCH_BYTES: usize = 16 << 10;

@@ -3,19 +3,19 @@
 
 use std::sync::Arc;
 
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::Topic;
+use rumormq_rules::{Row, Value};
+use rumormq_storage::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+};
 use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot};
 
 use super::SINK_BACKLOG_SCAN_EVERY;
 use super::delivery::{SINK_BATCH_BYTES_MAX, Sink};
 use super::targets::republish::message;
-use crate::backlog::{
-    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
-};
 use crate::broker::StoredRow;
-use crate::codec::packet::QoS;
-use crate::rules::{Row, Value};
-use crate::topic::Topic;
 
 /// The first level of the default topic. The name of the sink follows.
 const DEAD_LETTER_TOPIC_ROOT: &str = "$dead_letters";

@@ -4,6 +4,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_machine::log_throttle::LogThrottle;
+use rumormq_machine::sensitive::Sensitive;
+use rumormq_machine::suspicion::CHEAP_RETRY_BACKOFF;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_rules::{Row, SinkBacklogKeys};
+use rumormq_storage::backlog::{BacklogRemovalReason, BacklogSize, LossReason};
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
@@ -13,15 +20,8 @@ use super::inquiry::{RowSelection, SinkRetryState, WriteAttemptEffects, WriteAtt
 use super::targets::TargetConnection;
 use super::writing::{WriteAttemptOutcome, WriteFailureBlame, WritePurpose};
 use super::{SINK_BACKLOG_SCAN_EVERY, SinkConfig};
-use crate::backlog::{BacklogRemovalReason, BacklogSize, LossReason};
 use crate::broker::{Broker, StoredRow};
 use crate::cluster::Cluster;
-use crate::log_throttle::LogThrottle;
-use crate::machine::clock;
-use crate::rules::{Row, SinkBacklogKeys};
-use crate::sensitive::Sensitive;
-use crate::suspicion::CHEAP_RETRY_BACKOFF;
-use crate::topic::SubscriptionFilter;
 
 /// The most bytes of a batch with more than one row, for most targets.
 pub(super) const SINK_BATCH_BYTES_MAX: usize = 1 << 20;

@@ -1,5 +1,6 @@
 use std::time::Duration;
 
+use rumormq_rules::{Row, RowId, RowOrigin, RuleFailure, Value};
 use serde_json::json;
 
 use super::SinkConfig;
@@ -8,7 +9,6 @@ use super::writing::{
     SinkTarget, TargetConfirmation, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose,
     write_rows_until_failure,
 };
-use crate::rules::{Row, RowId, RowOrigin, RuleFailure, Value};
 
 fn config(table: serde_json::Value) -> Result<SinkConfig, String> {
     let mut table = table;

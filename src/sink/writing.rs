@@ -2,12 +2,10 @@
 
 use std::time::Duration;
 
+use rumormq_machine::clock;
+use rumormq_machine::sensitive::Sensitive;
+use rumormq_rules::{Row, RuleFailure};
 use serde::{Deserialize, Serialize};
-
-use crate::machine::clock;
-use crate::rules::{Row, RuleFailure};
-use crate::sensitive::Sensitive;
-use crate::thin::SmallCodeSort;
 
 /// After this time, an attempt that needs many requests reports what is done.
 const SINK_PROGRESS_REPORT_AFTER: Duration = Duration::from_secs(1);
@@ -156,7 +154,7 @@ pub(super) async fn write_rows_until_failure<T: SinkTarget>(
     }
     result.done = indexes.get(next).copied().unwrap_or(rows.len());
     result.refused.retain(|(index, _)| *index < result.done);
-    result.refused.small_code_sort();
+    result.refused.sort();
     result
 }
 

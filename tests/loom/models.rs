@@ -2,7 +2,7 @@
 
 #![cfg(test)]
 
-#[path = "../../src/base/router/stamp.rs"]
+#[path = "../../src/router/stamp.rs"]
 mod stamp;
 #[path = "../../src/cluster/stream/grace_period/thread.rs"]
 mod thread;

@@ -4,35 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The modules, lowest first. Each may use those before it.
-const LAYERS: [&str; 40] = [
-    "thin",
-    "sensitive",
-    "machine",
-    "expiring_map",
-    "log_throttle",
-    "sparse",
-    "backoff",
-    "suspicion",
-    "unit",
-    "moment",
-    "text_file",
-    "pki",
-    "http_client",
-    "topic",
-    "access",
-    "team",
-    "codec",
-    "message",
-    "sparkplug",
-    "history",
-    "observation",
-    "store",
-    "backlog",
-    "custody",
-    "session",
-    "rules",
-    "router",
+/// The modules of the library and the command, lowest first. Each may use those before it.
+const LAYERS: [&str; 13] = [
     "cluster",
     "broker",
     "net",
@@ -53,8 +26,8 @@ fn modules_use_only_modules_below_them() {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut found = 0;
     for (height, module) in LAYERS.iter().enumerate() {
-        let places = [source.join(module), source.join("base").join(module)];
-        for file in places.iter().flat_map(|it| files(it).into_iter().chain(file(it.with_extension("rs")))) {
+        let place = source.join(module);
+        for file in files(&place).into_iter().chain(file(place.with_extension("rs"))) {
             let text = fs::read_to_string(&file).unwrap();
             for (place, _) in text.match_indices("crate::") {
                 let name = first_name(&text[place + "crate::".len()..]);
@@ -135,42 +108,12 @@ fn methods_are_in_the_module_of_their_type() {
 
 #[test]
 fn every_module_has_its_layer() {
-    let roots = [
-        include_str!("../../src/main.rs"),
-        include_str!("../../src/lib.rs"),
-        include_str!("../../src/base/lib.rs"),
-    ];
+    let roots = [include_str!("../../src/main.rs"), include_str!("../../src/lib.rs")];
     let declared =
         |line: &'static str| line.trim_start_matches("pub ").strip_prefix("mod ")?.strip_suffix(';');
     let modules = BTreeSet::from_iter(roots.iter().flat_map(|it| it.lines()).filter_map(declared));
     let layers = BTreeSet::from(LAYERS);
     assert_eq!(modules, layers);
-}
-
-/// Log filters such as `rumormq::store=debug` do not know that these modules are in another crate.
-#[test]
-fn log_lines_of_the_base_crate_have_their_public_targets() {
-    let (base, mut found) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("src/base"), 0);
-    for file in files(&base).into_iter().filter(|it| it.extension().is_some_and(|it| it == "rs")) {
-        let module = file.strip_prefix(&base).unwrap().with_extension("").display().to_string();
-        let target = format!("target: \"rumormq::{}\"", module.trim_end_matches("/mod").replace('/', "::"));
-        let text = fs::read_to_string(&file).unwrap();
-        assert!(!text.contains("use tracing::{") && !text.contains("module_path!"), "{}", file.display());
-        for call in text
-            .split("tracing::")
-            .skip(1)
-            .filter_map(|it| it.strip_prefix(first_name(it))?.strip_prefix("!("))
-        {
-            let has_constant = call.starts_with("target: ") && !call.starts_with("target: \"");
-            assert!(
-                call.trim_start().starts_with(&target) || has_constant,
-                "{} lacks {target}",
-                file.display()
-            );
-            found += 1;
-        }
-    }
-    assert!(found > 20, "{found} log lines were found");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use rumormq::admin::view::EdgeRequest;
 use rumormq::config::{Config, EdgeToken};
-use rumormq::machine::socket::{self, SocketListener};
+use rumormq_machine::socket::{self, SocketListener};
 use support::random::Random;
 
 use crate::device::Plant;

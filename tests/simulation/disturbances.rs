@@ -27,7 +27,7 @@ use futures_util::FutureExt;
 use parking_lot::Mutex;
 use rumormq::admin::NodeView;
 use rumormq::emulation::NetworkProfile;
-use rumormq::sensitive::RedactionAudience;
+use rumormq_machine::sensitive::RedactionAudience;
 use support::random::Random;
 
 use crate::isolation::isolated;

@@ -2,7 +2,7 @@
 
 use rumormq::admin::view::{EdgeRequest, EdgeState, EdgeView};
 use rumormq::config::EdgeToken;
-use rumormq::machine::socket::{self, SocketListener};
+use rumormq_machine::socket::{self, SocketListener};
 use support::random::Random;
 
 use crate::boxes::{BALANCER, QUEUE, configure_hub};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
-use rumormq::access::edge::edge_name;
 use rumormq::codec::packet::QoS;
+use rumormq_access::edge::edge_name;
 use support::random::Random;
 
 use crate::boxes::box_of;

@@ -33,7 +33,7 @@ fn a_history_fails_if_a_sweep_finds_work() {
         script.nodes.world.run(20_500);
         let cluster = script.nodes.cluster(1);
         script.nodes.world.within(1, || {
-            let now = rumormq::machine::clock::now();
+            let now = rumormq_machine::clock::now();
             cluster.context.work.note(rumormq::cluster::observe::LongWorkKind::Takeover, 5000, now);
         });
         script.nodes.world.run(5000);

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, PropertySet, Publish, QoS};
 use rumormq::config::Config;
-use rumormq::sensitive::RedactionAudience;
+use rumormq_machine::sensitive::RedactionAudience;
 use support::random::Random;
 
 use crate::isolation::isolated;

@@ -4,7 +4,7 @@ use rumormq::cluster::network::link_state::TransportChoice;
 use rumormq::codec::packet::ProtocolVersion;
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;
-use rumormq::sensitive::RedactionAudience;
+use rumormq_machine::sensitive::RedactionAudience;
 use support::random::Random;
 
 use crate::isolation::{isolated, isolated_with};

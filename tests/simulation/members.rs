@@ -311,7 +311,7 @@ fn stored_entries(script: &mut Script, node: HostId) -> u64 {
     for (name, content) in script.nodes.world.disk(node).snapshot() {
         std::fs::write(directory.path(&name), content).expect("room for a copy");
     }
-    rumormq::store::check(directory.path("").as_ref()).expect("a data directory").entries
+    rumormq_storage::store::check(directory.path("").as_ref()).expect("a data directory").entries
 }
 
 /// Returns the use of a cluster: members, entries on the first node's disk, bytes of backlogs, and bytes on the wire in ten idle minutes.

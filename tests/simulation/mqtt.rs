@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{Ack, Connect, PacketId, PropertySet, ProtocolVersion, Publish, QoS, Will};
-use rumormq::machine::socket::{self, SocketStream};
 use rumormq::topic::Topic;
+use rumormq_machine::socket::{self, SocketStream};
 use support::packets::{self, Frame, Input};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;

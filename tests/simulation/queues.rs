@@ -7,7 +7,7 @@ use rumormq::admin::view::{QueueAction, QueueStateView};
 use rumormq::codec::Packet;
 use rumormq::codec::packet::{PacketId, QoS};
 use rumormq::config::Config;
-use rumormq::sensitive::RedactionAudience;
+use rumormq_machine::sensitive::RedactionAudience;
 use support::packets::connect;
 
 use crate::features::Feature;

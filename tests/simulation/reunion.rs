@@ -3,7 +3,7 @@
 use rumormq::admin::view::MemberState;
 use rumormq::codec::packet::QoS;
 use rumormq::config::Config;
-use rumormq::sensitive::RedactionAudience;
+use rumormq_machine::sensitive::RedactionAudience;
 
 use crate::isolation::isolated;
 use crate::laws::{gets, publish, stop};

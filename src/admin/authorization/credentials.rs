@@ -4,13 +4,13 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, header};
+use rumormq_access::jwt::ClaimedGroups;
+use rumormq_access::team::{Operator, OperatorLogin, OperatorRights, Operators, SingleSignOnConfig};
+use rumormq_machine::clock;
+use rumormq_machine::sensitive::Sensitive;
 
 use super::guard::{ApiCallerConnection, bearer};
 use super::refused::AdminRefusal;
-use crate::access::jwt::ClaimedGroups;
-use crate::machine::clock;
-use crate::sensitive::Sensitive;
-use crate::team::{Operator, OperatorLogin, OperatorRights, Operators, SingleSignOnConfig};
 
 /// The beginning of the name of a login's cookie. The operator's identifier follows, because a browser sends the cookies
 /// of all clusters on one host to each of them.

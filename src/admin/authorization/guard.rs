@@ -21,13 +21,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use axum::http::{HeaderMap, Method, header};
 use parking_lot::RwLock;
 use prometheus::IntCounter;
+use rumormq_access::team::{GuestAccess, Right, SingleSignOnConfig};
 
 use super::credentials::{CredentialCheckResult, Principal, RequestHead};
 use super::refused::AdminRefusal;
 use crate::admin::Inspection;
 use crate::config::AdminToken;
 use crate::net::loopback::{is_loopback_host, is_loopback_origin, without_port};
-use crate::team::{GuestAccess, Right, SingleSignOnConfig};
 
 /// The name of a caller without any credential in the audit log.
 pub(super) const GUEST_AUDIT_NAME: &str = "(guest)";
@@ -379,7 +379,7 @@ mod tests {
     fn head(is_own_account: bool, pairs: &[(header::HeaderName, &str)]) -> RequestHead {
         let address = "127.0.0.1:1".parse().unwrap();
         let caller = ApiCallerConnection { address, reached: address, is_encrypted: false, is_own_account };
-        let path = crate::sensitive::Sensitive::new("/");
+        let path = rumormq_machine::sensitive::Sensitive::new("/");
         RequestHead { method: Method::POST, path, headers: headers(pairs), caller: Some(caller) }
     }
 

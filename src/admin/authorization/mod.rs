@@ -21,14 +21,15 @@ pub use guard::Guard;
 pub(super) use guard::{ApiCallerConnection, bearer};
 pub(super) use requester::Requester;
 
+use rumormq_access::ConnectDenial;
+use rumormq_access::team::{AuditKind, Right};
+use rumormq_machine::sensitive::Sensitive;
+use rumormq_machine::spawn;
+
 use self::credentials::RequestHead;
 use super::body::read_whole_body;
 use super::refusal::ApiError;
 use super::shared::HandlerState;
-use crate::access::ConnectDenial;
-use crate::machine::spawn;
-use crate::sensitive::Sensitive;
-use crate::team::{AuditKind, Right};
 use refused::AdminRefusal;
 
 /// The treatment of the requests for a path.

@@ -1,9 +1,8 @@
 //! The reasons for which requests are refused, each with advice.
 
 use axum::http::StatusCode;
-
-use crate::access::ConnectDenial;
-use crate::team::Right;
+use rumormq_access::ConnectDenial;
+use rumormq_access::team::Right;
 
 /// The reason why a request is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

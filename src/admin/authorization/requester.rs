@@ -9,6 +9,9 @@ use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{Method, StatusCode};
 use parking_lot::Mutex;
+use rumormq_access::team::{AuditEntry, AuditKind, AuditResult, Right};
+use rumormq_machine::clock;
+use rumormq_machine::sensitive::{RedactionAudience, Sensitive};
 
 use super::EndpointPolicy;
 use super::credentials::{CredentialCheckResult, Principal, RequestHead};
@@ -16,9 +19,6 @@ use super::guard::GUEST_AUDIT_NAME;
 use super::refused::AdminRefusal;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::HandlerState;
-use crate::machine::clock;
-use crate::sensitive::{RedactionAudience, Sensitive};
-use crate::team::{AuditEntry, AuditKind, AuditResult, Right};
 
 /// The longest subject of an entry, and of that of a change, in bytes.
 const AUDIT_SUBJECT_BYTES_MAX: (usize, usize) = (500, 4000);

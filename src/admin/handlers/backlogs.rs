@@ -3,6 +3,7 @@
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
+use rumormq_machine::spawn_blocking;
 
 use crate::admin::authorization::Requester;
 use crate::admin::parameters::{LimitParameter, Scope, ScopeParameter};
@@ -11,7 +12,6 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BacklogsView, ClearedLossesView};
 use crate::admin::{DEFAULT_LIMIT, MAX_LIMIT};
-use crate::machine::spawn_blocking;
 
 pub(in crate::admin) async fn list(
     State(shared): ApiView,

@@ -8,6 +8,8 @@ use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use rumormq_machine::spawn_blocking;
+use rumormq_machine::text_file::TextFileKind;
 
 use super::confirmation::confirm_access;
 use crate::admin::authorization::{Requester, bearer};
@@ -19,8 +21,6 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BackupList, BackupPage, BackupRequest, ImportedView, SessionBackup};
 use crate::broker::backup_session_start_time;
-use crate::machine::spawn_blocking;
-use crate::text_file::TextFileKind;
 
 /// A request for a page of another member's backup.
 pub struct MemberPageRequest {

@@ -4,16 +4,16 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
+use rumormq_access::bans::{Ban, BanTarget};
+use rumormq_machine::clock;
 
 use super::confirmation::confirmed;
-use crate::access::bans::{Ban, BanTarget};
 use crate::admin::authorization::Requester;
 use crate::admin::body::{json, read_whole_body};
 use crate::admin::parameters::{BanParameters, PageParameters, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{BanRequest, BanView, BansPage, Confirmed, UnbannedView};
-use crate::machine::clock;
 
 /// Longest reason, in bytes.
 const BAN_REASON_BYTES_MAX: usize = 256;

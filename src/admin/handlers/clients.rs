@@ -6,6 +6,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
+use rumormq_machine::clock;
 
 use crate::admin::NodeView;
 use crate::admin::authorization::Requester;
@@ -20,7 +21,6 @@ use crate::admin::view::{
     ClientView, ClientsPage, KickedView, Missing, SlowSubscribersPage, StatsView, SubscriptionsPage,
 };
 use crate::broker::Kick;
-use crate::machine::clock;
 
 /// The time in which a session that has left one node is on the next.
 const MOVING_SESSION_LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);

@@ -11,7 +11,6 @@ use crate::admin::NodeView;
 use crate::admin::parameters::Scope;
 use crate::admin::question::{NodeReplies, ask};
 use crate::admin::view::{Confirmed, Missing};
-use crate::thin::SmallCodeSort;
 
 /// Returns the answer to a request that has changed users or bans, when the nodes have confirmed the change.
 pub(in crate::admin) async fn confirmed<T>(
@@ -36,7 +35,7 @@ pub(in crate::admin) async fn confirm_access(view: &Arc<dyn NodeView>) -> Result
         node,
         reason: "the change has not reached it yet, or its disk is full or fails".to_owned(),
     }));
-    missing.small_code_sort();
+    missing.sort();
     // A node without a disk and without other members was told to keep nothing.
     if is_only_here && !missing.is_empty() && view.inspection().is_some_and(|it| !it.has_disk()) {
         let names = Vec::from_iter(missing.iter().map(|it| it.node.as_str())).join(", ");

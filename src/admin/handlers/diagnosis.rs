@@ -7,9 +7,13 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
+use rumormq_access::explanation::AccessAttempt;
+use rumormq_access::origin::ClientConnectionInfo;
+use rumormq_access::team::Right;
+use rumormq_machine::{clock, spawn_blocking};
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_rules::{Statement, TrialMessage, Value};
 
-use crate::access::explanation::AccessAttempt;
-use crate::access::origin::ClientConnectionInfo;
 use crate::admin::authorization::{CredentialCheckResult, Requester};
 use crate::admin::body::{json, read_whole_body};
 use crate::admin::inspection::{self};
@@ -25,11 +29,6 @@ use crate::admin::view::{
     AccessView, DiagnosisView, HistoryView, MeshView, MessagesView, OverviewView, RightsView,
     RuleTestRequest, RuleTestView, SearchView, TestMessage, TestResult,
 };
-use crate::machine::{clock, spawn_blocking};
-use crate::rules::{Statement, TrialMessage, Value};
-use crate::team::Right;
-use crate::thin::SmallCodeSort;
-use crate::topic::TopicFilter;
 
 /// The most messages for trying a statement, and the most rows that are shown of each.
 const SQL_TEST_MESSAGES_AND_ROWS_MAX: (usize, usize) = (50, 20);
@@ -91,7 +90,7 @@ pub(in crate::admin) async fn diagnose(
     let mut parts: Vec<_> = replies.into_iter().map(|(_, part)| part).collect();
     let mut incidents: Vec<_> =
         parts.iter_mut().flat_map(|part| std::mem::take(&mut part.incidents)).collect();
-    incidents.small_code_sort_by_key(|incident| Reverse(incident.at_ms));
+    incidents.sort_by_key(|incident| Reverse(incident.at_ms));
     incidents.truncate(10);
     let newest = |part: &DiagnosisView| {
         (
@@ -107,7 +106,7 @@ pub(in crate::admin) async fn diagnose(
         for (_, reply) in ask(&shared, GetDenied { filters }, Scope::Cluster).await?.replies {
             view.denied_publishes.extend(reply);
         }
-        view.denied_publishes.small_code_sort_by_key(|denied| Reverse(denied.at_ms));
+        view.denied_publishes.sort_by_key(|denied| Reverse(denied.at_ms));
         view.denied_publishes.truncate(10);
     }
     Ok(Json(view))

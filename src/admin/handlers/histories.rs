@@ -4,6 +4,7 @@ use axum::Json;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
+use rumormq_mqtt::topic::TopicFilter;
 
 use crate::admin::authorization::Requester;
 use crate::admin::inspection::{self, RecordsRefused, RecordsSearch};
@@ -12,7 +13,6 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::PurgedHistoryView;
 use crate::admin::view::{HistoriesView, RecordsPage};
-use crate::topic::TopicFilter;
 
 /// The most records that `last` may ask for.
 const HISTORY_LAST_RECORDS_MAX: usize = 10_000;

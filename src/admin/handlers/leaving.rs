@@ -6,13 +6,13 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
+use rumormq_machine::text_file::without_rust_type;
 
 use crate::admin::authorization::Requester;
 use crate::admin::body::read_whole_body;
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{ForgetRefused, ForgetRequest, ForgottenView, LeaveRequest, LeavingView};
-use crate::text_file::without_rust_type;
 
 /// Longest time of grace, in seconds.
 const LEAVE_GRACE_SECS_MAX: f64 = 3600.0;

@@ -7,6 +7,10 @@ use axum::body::Body;
 use axum::extract::State;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use rumormq_machine::{clock, spawn_blocking};
+use rumormq_mqtt::codec::packet::{PropertySet, QoS};
+use rumormq_mqtt::message::{ApplicationMessage, Message};
+use rumormq_mqtt::topic::{Topic, TopicFilter, discouraged_character};
 
 use crate::admin::authorization::Requester;
 use crate::admin::body::{json, read_whole_body};
@@ -18,10 +22,6 @@ use crate::admin::view::{
     ClearedView, ConsumersView, PublishProperties, PublishRequest, PublishedView, RetainedPage, RoutesPage,
 };
 use crate::broker::Published;
-use crate::codec::packet::{PropertySet, QoS};
-use crate::machine::{clock, spawn_blocking};
-use crate::message::{ApplicationMessage, Message};
-use crate::topic::{Topic, TopicFilter, discouraged_character};
 
 pub(in crate::admin) async fn routes(
     State(shared): ApiView,

@@ -4,6 +4,7 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
+use rumormq_access::team::Right;
 
 use crate::admin::authorization::Requester;
 use crate::admin::body::{json, read_whole_body};
@@ -11,7 +12,6 @@ use crate::admin::parameters::{Scope, ScopeParameter};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{SinkActedView, SinkAction, SinkRequest, SinksView};
-use crate::team::Right;
 
 pub(in crate::admin) async fn list(
     State(shared): ApiView,

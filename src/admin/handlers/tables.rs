@@ -6,6 +6,7 @@ use axum::Json;
 use axum::body::Body;
 use axum::extract::State;
 use axum::http::StatusCode;
+use rumormq_machine::spawn_blocking;
 use tokio::time::timeout;
 
 use super::configuration::{check, replace, shown};
@@ -18,7 +19,6 @@ use crate::admin::view::{
     AppliedView, ApplyRequest, EditRequest, SinkTestView, TableEdit, TableList, TablesView,
 };
 use crate::config::TableEditError;
-use crate::machine::spawn_blocking;
 
 /// The most edits of a request. The text is parsed for each.
 const CONFIG_EDITS_PER_REQUEST_MAX: usize = 16;

@@ -15,7 +15,6 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::topic_count::TopicCountReply;
 use crate::admin::view::{Missing, RankingView, TopTopicView, TopTopicsView};
-use crate::thin::SmallCodeSort;
 
 /// Default and longest duration of a count, in seconds.
 const TOP_TOPICS_DEFAULT_SECS: u64 = 5;
@@ -75,7 +74,7 @@ impl NodeReplies<Option<TopicCountReply>> {
                 _ => missing.push(Missing { node, reason: "it has not counted".to_owned() }),
             }
         }
-        missing.small_code_sort();
+        missing.sort();
         TopTopicsView {
             seconds,
             by_messages: join(by_messages, limit),
@@ -111,11 +110,11 @@ pub(in crate::admin) async fn top_topics(
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use rumormq_router::observation::heavy_hitters::HeavyHitters;
+    use rumormq_router::observation::top_topics::TopicRanking;
 
     use super::*;
     use crate::admin::topic_count::truncate_ranking_for_reply;
-    use crate::observation::heavy_hitters::HeavyHitters;
-    use crate::observation::top_topics::TopicRanking;
 
     proptest! {
         /// Several nodes count with little memory. Their joined result is correct for the whole.

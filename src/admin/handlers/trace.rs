@@ -15,6 +15,8 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use futures_util::stream;
+use rumormq_machine::text_file::without_rust_type;
+use rumormq_router::observation::trace::TraceSelector;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::stream::{EVENT_STREAM_DURATION_MAX, append, event_stream, message};
@@ -30,9 +32,6 @@ use crate::admin::trace_question::{
 use crate::admin::view::{Missing, MissingView, TraceEvent, TraceRequest, TraceView, TracedView};
 use crate::admin::{Answers, Later, NodeView};
 use crate::cluster::requests::encode_request;
-use crate::observation::trace::TraceSelector;
-use crate::text_file::without_rust_type;
-use crate::thin::SmallCodeSort;
 
 /// Default duration of a trace, in seconds.
 const TRACE_DEFAULT_SECS: u64 = 600;
@@ -246,7 +245,7 @@ impl TraceWatcher {
             }
         }
         self.ask = Instant::now() + if more { Duration::ZERO } else { REMOTE_TRACE_POLL_EVERY };
-        missing.small_code_sort();
+        missing.sort();
         if missing != self.missing {
             message(&mut self.text, "missing", &MissingView { missing: missing.clone() });
             self.missing = missing;

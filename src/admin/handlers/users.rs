@@ -7,12 +7,13 @@ use axum::body::Body;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
+use rumormq_access::password::PasswordVerifier;
+use rumormq_access::password::scram::ScramVerifier;
+use rumormq_machine::spawn_blocking;
 use zeroize::Zeroizing;
 
 use super::confirmation::confirmed;
 use super::diagnosis::blocking;
-use crate::access::password::PasswordVerifier;
-use crate::access::password::scram::ScramVerifier;
 use crate::admin::authorization::Requester;
 use crate::admin::body::{json, read_whole_body, read_whole_body_up_to};
 use crate::admin::inspection;
@@ -24,7 +25,6 @@ use crate::admin::view::{
     UserView, UsersPage,
 };
 use crate::broker::{UserEdit, UserEditError, UserRefused};
-use crate::machine::spawn_blocking;
 
 /// The most users of one request, the most of them with a password that the node has to hash, and the most bytes.
 const USER_CHANGE_REQUEST_LIMITS: (usize, usize, usize) = (10_000, 100, 16 << 20);

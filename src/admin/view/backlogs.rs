@@ -44,7 +44,7 @@ pub struct LossView {
 
 impl LossView {
     pub(crate) fn of(
-        crate::backlog::LossReportEntry { reason, receiver, messages }: crate::backlog::LossReportEntry,
+        rumormq_storage::backlog::LossReportEntry { reason, receiver, messages }: rumormq_storage::backlog::LossReportEntry,
     ) -> LossView {
         LossView { receiver, reason, messages }
     }
@@ -69,9 +69,9 @@ pub struct UnknownLossView {
 }
 
 impl UnknownLossView {
-    pub(crate) fn of(notice: crate::backlog::UnknownLoss) -> UnknownLossView {
+    pub(crate) fn of(notice: rumormq_storage::backlog::UnknownLoss) -> UnknownLossView {
         let text = notice.text();
-        let crate::backlog::UnknownLoss { node, reason, since_ms, until_ms, sessions, .. } = notice;
+        let rumormq_storage::backlog::UnknownLoss { node, reason, since_ms, until_ms, sessions, .. } = notice;
         UnknownLossView { node, reason, since_ms, until_ms, sessions: sessions.into_iter().collect(), text }
     }
 }

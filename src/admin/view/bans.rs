@@ -1,9 +1,8 @@
 //! Bans.
 
+use rumormq_access::bans::{Ban, BanTarget};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-use crate::access::bans::{Ban, BanTarget};
 
 /// `GET /api/v1/bans`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -6,8 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{ClientView, Missing};
-pub use crate::access::explanation::TopicAction;
 pub use crate::broker::IncidentKind;
+pub use rumormq_access::explanation::TopicAction;
 
 /// `GET /api/v1/search`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

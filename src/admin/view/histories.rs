@@ -4,7 +4,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
-use crate::thin::SmallCodeSort;
 
 /// `GET /api/v1/histories`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -75,7 +74,7 @@ impl GapView {
     /// Returns the gaps, with those of one kind joined that touch each other.
     #[doc(hidden)]
     pub fn joined(mut gaps: Vec<GapView>) -> Vec<GapView> {
-        gaps.small_code_sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
+        gaps.sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
         gaps.dedup_by(|next, gap| {
             let touches =
                 (next.lost, next.possible) == (gap.lost, gap.possible) && next.after_us <= gap.until_us;

@@ -1,10 +1,10 @@
 //! Sinks and rules.
 
+use rumormq_machine::sensitive::{RedactionAudience, Sensitive};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
-use crate::sensitive::{RedactionAudience, Sensitive};
 pub use crate::sink::SinkAction;
 
 /// `GET /api/v1/sinks`. The numbers are sums over the nodes, since their starts.

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
-pub use crate::team::{AuditEntry, AuditKind, AuditResult, Role};
+pub use rumormq_access::team::{AuditEntry, AuditKind, AuditResult, Role};
 
 /// `GET /api/v1/operators`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

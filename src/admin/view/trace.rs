@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Missing;
-pub use crate::observation::trace::{Happening, TraceEvent};
+pub use rumormq_router::observation::trace::{Happening, TraceEvent};
 
 /// The body of `POST /api/v1/trace`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

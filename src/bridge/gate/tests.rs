@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use rumormq_mqtt::codec::encode_or_empty;
+use rumormq_mqtt::codec::packet::{Ack, Properties, Publish};
+use rumormq_mqtt::topic::Topic;
+
 use super::*;
 use crate::bridge::suspects::DisconnectCause;
-use crate::codec::encode_or_empty;
-use crate::codec::packet::{Ack, Properties, Publish};
-use crate::topic::Topic;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V311;
 const ROUND_TRIP: Duration = Duration::from_millis(20);

@@ -1,8 +1,9 @@
 use std::num::NonZeroU16;
 
+use rumormq_mqtt::topic::TopicFilter;
+
 use super::*;
 use crate::bridge::config::BridgeTopic;
-use crate::topic::TopicFilter;
 
 const V311: ProtocolVersion = ProtocolVersion::V311;
 const V500: ProtocolVersion = ProtocolVersion::V500;
@@ -184,7 +185,7 @@ fn refusals_are_counted_and_passed_on() {
 
 #[test]
 fn a_disconnect_or_malformed_packet_ends_the_relay() {
-    let disconnect = crate::codec::packet::Disconnect {
+    let disconnect = rumormq_mqtt::codec::packet::Disconnect {
         reason: ReasonCode::SessionTakenOver,
         properties: Properties::NONE,
     };

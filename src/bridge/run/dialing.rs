@@ -3,12 +3,13 @@
 use std::io;
 use std::time::Duration;
 
+use rumormq_mqtt::codec::packet::{Connect, Packet, PropertySet, ProtocolVersion, QoS, ReasonCode};
+use rumormq_mqtt::codec::{self, encode_or_empty};
+
 use super::{BridgeConnectionError, BridgeConnectionPair};
 use crate::bridge::greeting::{ConnAckLimits, goodbye, remote_cluster_name};
 use crate::bridge::state_topic;
 use crate::broker::{BRIDGE_CLUSTER_PROPERTY, BRIDGE_KEEP_ORDER_PROPERTY};
-use crate::codec::packet::{Connect, Packet, PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::codec::{self, encode_or_empty};
 use crate::net::packet_stream::PacketStream;
 
 /// Longest time for the other broker to accept the connection and to answer CONNECT.

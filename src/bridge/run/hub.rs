@@ -5,23 +5,24 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_access::edge::EdgeTopics;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_rules::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
+
 use super::lanes::{BridgeConnectProgress, BridgeTopicPlan};
 use super::{BridgeConnectionError, BridgeConnectionPair};
-use crate::access::edge::EdgeTopics;
-use crate::access::lane::EdgePriorityLane;
 use crate::bridge::config::{BridgeConfig, BridgeTopic};
 use crate::bridge::gate::BridgeOutboundGate;
 use crate::bridge::greeting::ConnAckLimits;
 use crate::bridge::retained::LocalRetained;
 use crate::bridge::topics::TopicMapping;
 use crate::broker::{EDGE_CONTROL_TOPIC, EDGE_SPARKPLUG_BIRTHS_PROPERTY, EDGE_URGENT_SESSION_PROPERTY};
-use crate::codec;
-use crate::codec::packet::{Packet, ProtocolVersion, QoS, ReasonCode};
 use crate::edge::{UPLINK_KEEP_ALIVE, Uplink};
-use crate::machine::clock;
 use crate::net::packet_stream::PacketStream;
-use crate::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
-use crate::topic::TopicFilter;
 
 /// The name of the bridge to the hub. No configured bridge can have a `$` in its name.
 const HUB_BRIDGE_NAME: &str = "$edge";

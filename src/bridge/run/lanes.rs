@@ -11,22 +11,21 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::backoff::Backoff;
+use rumormq_machine::{clock, spawn_in};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_storage::store::DataDir;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::{BridgeConnectionError, BridgeConnectionPair, hub, random};
-use crate::access::lane::EdgePriorityLane;
-use crate::backoff::Backoff;
 use crate::bridge::BridgeContext;
 use crate::bridge::config::{BridgeConfig, BridgeOptions, OptionsByBridge};
 use crate::bridge::remote::BridgeSetupError;
 use crate::bridge::topics::TopicMapping;
-use crate::codec::packet::QoS;
 use crate::edge::Uplink;
-use crate::machine::{clock, spawn_in};
-use crate::store::DataDir;
-use crate::thin::SmallCodeSort;
-use crate::topic::TopicFilter;
 
 /// The pauses between attempts to connect.
 const BRIDGE_RECONNECT_BACKOFF: Backoff = Backoff::from_millis(250, 30_000);
@@ -273,7 +272,7 @@ impl BridgeTopicPlan {
             }
         }
         // Two mappings may yield the same urgent filter. The one with the higher QoS is kept.
-        urgent.outward.small_code_sort_by(|one, other| other.cmp(one));
+        urgent.outward.sort_by(|one, other| other.cmp(one));
         urgent.outward.dedup_by(|one, other| one.0 == other.0);
         BridgeTopicPlan { topics, urgent_filters, ordinary, urgent }
     }

@@ -1,8 +1,9 @@
+use rumormq_mqtt::codec::encode_or_empty;
+use rumormq_mqtt::codec::packet::ReasonCode::{QuotaExceeded, Success, UnspecifiedError};
+use rumormq_mqtt::codec::packet::{Packet, Properties, ProtocolVersion, Publish};
+use rumormq_mqtt::topic::Topic;
+
 use super::*;
-use crate::codec::encode_or_empty;
-use crate::codec::packet::ReasonCode::{QuotaExceeded, Success, UnspecifiedError};
-use crate::codec::packet::{Packet, Properties, ProtocolVersion, Publish};
-use crate::topic::Topic;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V500;
 const KEPT: fn(&AckVerdict) -> bool = |verdict| matches!(verdict, AckVerdict::Kept { .. });

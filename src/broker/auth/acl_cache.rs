@@ -2,18 +2,19 @@
 
 use std::sync::Arc;
 
+use rumormq_access::Identity;
+use rumormq_access::acl::{Acl, AclRefusal};
+use rumormq_access::actions::TopicActionSet;
+use rumormq_access::edge::edge_name;
+use rumormq_access::rules::ClientAccessRules;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+
 use super::ClientAccessControl;
 use super::authorizer::AuthzDecision;
-use crate::access::Identity;
-use crate::access::acl::{Acl, AclRefusal};
-use crate::access::actions::TopicActionSet;
-use crate::access::edge::edge_name;
-use crate::access::rules::ClientAccessRules;
 use crate::broker::client::{AttachedConnection, Client, ClientState};
 use crate::broker::naming::{PerTopicCache, TopicCacheValue, is_own_bridge_state};
 use crate::broker::record::SessionRecord;
-use crate::codec::packet::QoS;
-use crate::topic::{Topic, TopicFilter};
 
 /// Most rules that are checked to see whether a client may read everything that a subscription matches. If there are
 /// more, each message of the subscription is checked instead.

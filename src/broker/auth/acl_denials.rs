@@ -5,16 +5,16 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rumormq_access::Identity;
+use rumormq_access::acl::AclRefusal;
+use rumormq_machine::clock;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::observation::trace::truncate_event_text;
 
 use super::ClientAccessControl;
-use crate::access::Identity;
-use crate::access::acl::AclRefusal;
 use crate::broker::client::Client;
 use crate::broker::context::IncidentKind;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
-use crate::observation::trace::truncate_event_text;
-use crate::topic::Topic;
 
 /// The most pairs of a topic and a client whose denied publishes are remembered, and the time for which they are.
 const DENIED_PUBLISH_LOG_LIMITS: (usize, Duration) = (1000, Duration::from_secs(600));

@@ -3,18 +3,19 @@
 use std::borrow::Cow;
 use std::net::SocketAddr;
 
+use rumormq_access::edge::edge_name;
+use rumormq_access::jwt::looks_like_jwt;
+use rumormq_access::method::{AuthExchange, AuthStep};
+use rumormq_access::password::hashing::Verification;
+use rumormq_access::{AccessVerdict, ClientCredentials, ConnectDenial, Identity};
+use rumormq_machine::clock;
+use rumormq_machine::sensitive::Sensitive;
+use rumormq_mqtt::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
+
 use super::ClientAccessControl;
 use super::refused::ConnectRefused;
-use crate::access::edge::edge_name;
-use crate::access::jwt::looks_like_jwt;
-use crate::access::method::{AuthExchange, AuthStep};
-use crate::access::password::hashing::Verification;
-use crate::access::{AccessVerdict, ClientCredentials, ConnectDenial, Identity};
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::IncidentKind;
-use crate::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
-use crate::machine::clock;
-use crate::sensitive::Sensitive;
 
 /// The identity that a client has proved.
 #[derive(Debug)]

@@ -3,13 +3,14 @@
 use std::task::{Context, Poll};
 use std::time::Instant;
 
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::callout::actions::CalloutAction;
+use rumormq_mqtt::topic::Topic;
+
 use super::ClientAccessControl;
 use super::acl_cache::AclCache;
 use super::authz_callout::AuthzCallout;
-use crate::access::acl::AclRefusal;
-use crate::access::callout::actions::CalloutAction;
 use crate::broker::client::Client;
-use crate::topic::Topic;
 
 /// The permissions of one connection, with the results for its recent topics. By default, everything is allowed until
 /// the rules change.

@@ -8,22 +8,23 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Instant;
 
+use rumormq_access::Identity;
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::actions::TopicActionSet;
+use rumormq_access::callout::actions::{
+    AuthzCalloutService, AuthzCalloutSubject, AuthzVerdict, CalloutAction,
+};
+use rumormq_access::callout::reads::CalloutReadAuthorizer;
+use rumormq_access::edge::edge_name;
+use rumormq_access::rules::ClientAccessRules;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{Connect, ReasonCode};
+
 use super::ClientAccessControl;
 use super::acl_denials::log_denied;
 use super::authorizer::AuthzDecision;
-use crate::access::Identity;
-use crate::access::acl::AclRefusal;
-use crate::access::actions::TopicActionSet;
-use crate::access::callout::actions::{
-    AuthzCalloutService, AuthzCalloutSubject, AuthzVerdict, CalloutAction,
-};
-use crate::access::callout::reads::CalloutReadAuthorizer;
-use crate::access::edge::edge_name;
-use crate::access::rules::ClientAccessRules;
 use crate::broker::client::{AttachedConnection, Client};
 use crate::broker::naming::is_own_bridge_state;
-use crate::codec::packet::{Connect, ReasonCode};
-use crate::machine::clock;
 
 /// A cache with verdicts for more topics and filters than this is cleared before the next request to the service.
 const CACHED_AUTHZ_VERDICTS_MAX: usize = 256;

@@ -3,11 +3,12 @@
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+use rumormq_access::bans::{Ban, BanTarget};
+use rumormq_access::{ConnectDenial, single_user_network_of};
+use rumormq_machine::clock;
+
 use super::ClientAccessControl;
 use super::recent_counts::WindowedEventCounts;
-use crate::access::bans::{Ban, BanTarget};
-use crate::access::{ConnectDenial, single_user_network_of};
-use crate::machine::clock;
 
 /// The time in which failures or connects are counted together.
 const AUTO_BAN_COUNT_WINDOW: Duration = Duration::from_secs(60);

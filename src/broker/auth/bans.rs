@@ -3,14 +3,15 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use rumormq_access::bans::BanTarget;
+use rumormq_access::client_id::split_mounted_client_id;
+use rumormq_access::{ConnectDenial, Identity};
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::Connect;
+
 use super::ClientAccessControl;
 use super::refused::ConnectRefused;
-use crate::access::bans::BanTarget;
-use crate::access::client_id::split_mounted_client_id;
-use crate::access::{ConnectDenial, Identity};
 use crate::broker::client::{BrokerCloseReason, Client, ClientState};
-use crate::codec::packet::Connect;
-use crate::machine::clock;
 
 impl ClientAccessControl {
     /// Refuses a client that is banned, or whose user is disabled or removed. Only an authenticated user name is checked.

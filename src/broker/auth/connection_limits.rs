@@ -4,12 +4,12 @@ use std::collections::HashMap;
 use std::net::SocketAddr;
 
 use parking_lot::Mutex;
+use rumormq_access::{ConnectDenial, Identity};
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::Connect;
 
 use super::ClientAccessControl;
 use super::refused::ConnectRefused;
-use crate::access::{ConnectDenial, Identity};
-use crate::codec::packet::Connect;
-use crate::machine::clock;
 
 /// The user against whose limit each connection of this node counts, by client identifier. The lock is held while the
 /// cluster's count changes, and is taken before the lock of a client.

@@ -23,12 +23,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
+use rumormq_access::{AccessConfig, AccessControl, DenialLogThrottle, Identity};
+use rumormq_machine::pki::revocation::RevokedCertificates;
 
-use crate::access::{AccessConfig, AccessControl, DenialLogThrottle, Identity};
 use crate::broker::context::BrokerContext;
 use crate::broker::sessions::Sessions;
 use crate::broker::tables::ClusterTables;
-use crate::pki::revocation::RevokedCertificates;
 pub(crate) use acl_cache::AclOperation;
 use acl_denials::AclDenialLog;
 pub(crate) use authentication::{

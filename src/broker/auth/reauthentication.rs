@@ -1,12 +1,13 @@
 //! Re-authentication of a client while it is connected (4.12.1).
 
+use rumormq_access::method::AuthExchange;
+use rumormq_access::{ConnectDenial, Identity};
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{Auth, ReasonCode};
+
 use super::ClientAccessControl;
 use super::authentication::{AuthMethodAnswer, step_auth_exchange};
-use crate::access::method::AuthExchange;
-use crate::access::{ConnectDenial, Identity};
 use crate::broker::client::Client;
-use crate::codec::packet::{Auth, ReasonCode};
-use crate::machine::clock;
 
 /// The state of a connection that was opened with an Authentication Method.
 pub(crate) struct ReAuthentication {

@@ -4,8 +4,7 @@ use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-
-use crate::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 
 /// Counts events by name. The counts of a name begin anew when the window since its first event is over.
 #[derive(Debug)]

@@ -1,6 +1,6 @@
 //! The refusal of a CONNECT.
 
-use crate::codec::packet::ReasonCode;
+use rumormq_mqtt::codec::packet::ReasonCode;
 
 /// The refusal of a CONNECT, with the reason code for CONNACK.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

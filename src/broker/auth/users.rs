@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use rumormq_access::Identity;
 use std::sync::Arc;
 
 use super::ClientAccessControl;
-use crate::access::Identity;
 use crate::broker::tables::{UserEdit, UserRefused};
-use crate::thin::CollectBTree;
 
 impl ClientAccessControl {
     /// Checks that added users can log in on this node.
@@ -22,7 +21,7 @@ impl ClientAccessControl {
     pub fn unknown_roles(&self, edits: &[UserEdit]) -> BTreeSet<String> {
         let access = self.access();
         let (known, given) = (access.roles(), edits.iter().flat_map(|edit| edit.roles.iter().flatten()));
-        given.filter(|role| !known.contains(role.as_str())).cloned().collect_set()
+        given.filter(|role| !known.contains(role.as_str())).cloned().collect::<BTreeSet<_>>()
     }
 
     /// Returns whether this node's password file has a user.

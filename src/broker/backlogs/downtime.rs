@@ -2,10 +2,11 @@
 //!
 //! MQTT ends them, but their receivers had no chance to get them, and the node's clock may be wrong.
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, LateDowntime, LossReason};
+
 use super::BacklogBudgetEnforcer;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LateDowntime, LossReason};
 use crate::cluster::Downtime;
-use crate::machine::clock::InstantWallConverter;
 
 impl BacklogBudgetEnforcer {
     /// Drops the restored messages that have expired during a downtime which has become known only now, and reports them.
@@ -32,7 +33,7 @@ impl BacklogBudgetEnforcer {
         for share in
             self.context.with_groups(|it| Vec::from_iter(it.backlogs().map(|(share, _)| share.clone())))
         {
-            let purge = |backlog: &mut crate::backlog::Backlog<_>| {
+            let purge = |backlog: &mut rumormq_storage::backlog::Backlog<_>| {
                 let mut lost = backlog.expired(clocks, &steps);
                 backlog.retain_stubs(|run| run.is_expired(clocks, &steps), |_| false);
                 backlog.take_if(|entry: &crate::cluster::host::GroupBacklogEntry| {

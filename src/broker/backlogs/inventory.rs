@@ -4,10 +4,10 @@
 use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
+use rumormq_storage::backlog::BacklogReceiver;
+
 use super::BacklogBudgetEnforcer;
-use crate::backlog::BacklogReceiver;
 use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
-use crate::thin::SmallCodeSort;
 
 /// The time between two counts of the backlogs. 100 network round trips are added to it.
 const BACKLOG_COUNT_EVERY: Duration = Duration::from_secs(5);
@@ -39,11 +39,11 @@ impl BacklogBudgetEnforcer {
                 .into_iter()
                 .map(|(name, records)| (BacklogReceiver::History(&name).to_string(), records)),
         );
-        all.small_code_sort_by_key(|(_, count)| Reverse(*count));
+        all.sort_by_key(|(_, count)| Reverse(*count));
         all.truncate(REPORTED_BACKLOG_NAMES_MAX.0);
         all.iter_mut()
             .for_each(|(name, _)| name.truncate(name.floor_char_boundary(REPORTED_BACKLOG_NAMES_MAX.1)));
-        all.small_code_sort_by_key(|(name, _)| name.clone());
+        all.sort_by_key(|(name, _)| name.clone());
         let is_near = |other: &[(String, u64)]| {
             all.len() == other.len()
                 && all
@@ -60,7 +60,7 @@ impl BacklogBudgetEnforcer {
     /// Tells the other nodes that this node stops with no waiting message, if that is so.
     pub fn report_stop_if_no_backlog(&self) {
         let (Some(cluster), blocks) = (self.context.cluster(), &self.context.blocks) else { return };
-        let now = crate::machine::clock::now();
+        let now = rumormq_machine::clock::now();
         if !blocks.has_any()
             && blocks.loose_bytes() == 0
             && self.context.with_groups(|it| it.count() + it.leased_or_paused_count()) == 0

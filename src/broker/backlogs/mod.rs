@@ -1,4 +1,4 @@
-//! Keeps the [backlogs](crate::backlog) of the node's sessions and groups within its budgets.
+//! Keeps the [backlogs](rumormq_storage::backlog) of the node's sessions and groups within its budgets.
 //!
 //! For example, `car7` is offline while messages for `fleet/#` use up `backlog_disk` on node A. If the budget allows
 //! drops, A drops the oldest messages of its largest backlog, that of `car7`, and reports the loss.

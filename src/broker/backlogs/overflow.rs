@@ -4,18 +4,19 @@ use std::collections::BinaryHeap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::BacklogBudgetEnforcer;
-use super::short_queues::page_out_packed_sessions;
-use crate::backlog::{
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::message::QueuedMessage;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::{
     Backlog, BacklogReceiver, BacklogRemovalReason, BacklogUsage, CountedPublishIds, LossReason,
     NoLongerOwedReason, PackedBacklog, ReceiverLoss,
 };
+
+use super::BacklogBudgetEnforcer;
+use super::short_queues::page_out_packed_sessions;
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::message::QueuedMessage;
-use crate::topic::SubscriptionFilter;
 
 /// The usage of a backlog budget, in percent, at which the log warns.
 const WARN_AT_BUDGET_PERCENT: usize = 80;
@@ -127,7 +128,7 @@ impl BacklogBudgetEnforcer {
                 .saturating_sub(used),
         );
         self.gossip_largest_backlogs(&mut due.inventory, now);
-        if self.context.phase() >= crate::custody::NodePhase::Serving
+        if self.context.phase() >= rumormq_custody::NodePhase::Serving
             && let Some(lacks_replica) = blocks.losses.take_lost_node()
         {
             self.histories.mark_gap(lacks_replica);

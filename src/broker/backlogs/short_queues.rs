@@ -3,10 +3,11 @@
 
 use std::sync::Arc;
 
-use crate::backlog::SharedBlockBuilder;
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_storage::backlog::SharedBlockBuilder;
+
 use crate::broker::client::{Client, PackedOfflineSessions};
 use crate::broker::context::BrokerContext;
-use crate::machine::clock::InstantWallConverter;
 
 /// The most queues that one tick moves into blocks, unless memory is short.
 const QUEUES_PAGED_OUT_PER_TICK: usize = 1000;

@@ -2,20 +2,20 @@
 
 use std::time::Duration;
 
+use rumormq_access::ListenerScope;
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::codec::packet::PacketId;
+use rumormq_mqtt::message::{Message, QueuedMessage};
+use rumormq_router::MatchOptions;
+use rumormq_session::InFlight;
+use rumormq_session::image::SessionDeliveryProgress;
+use rumormq_session::saved::SavedQueueEntry;
 
 use super::{BackupMessages, SessionsBackup};
-use crate::access::ListenerScope;
 use crate::broker::persistence::write;
 use crate::broker::record::SessionRecordSnapshot;
 use crate::broker::retained::value;
-use crate::codec::packet::PacketId;
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{Message, QueuedMessage};
-use crate::router::MatchOptions;
-use crate::session::InFlight;
-use crate::session::image::SessionDeliveryProgress;
-use crate::session::saved::SavedQueueEntry;
 
 /// The most packet identifiers from the oldest message in flight to the newest.
 const IN_FLIGHT_PACKET_ID_SPAN_MAX: usize = 16_384;

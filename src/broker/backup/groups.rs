@@ -4,19 +4,19 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{DeliveryToken, QueuedMessage};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_session::saved::SavedQueueEntry;
+use rumormq_storage::backlog::MessageRun;
+use rumormq_storage::history::HistoryPage;
+
 use super::{BACKUP_CHUNK_BYTES, BackupImporter, IncompleteBacklog, SavedPart, SessionsBackup};
-use crate::backlog::MessageRun;
 use crate::broker::persistence::write;
 use crate::cluster::Cluster;
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
 use crate::cluster::shared::BacklogKey;
-use crate::codec::packet::QoS;
-use crate::history::HistoryPage;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::message::{DeliveryToken, QueuedMessage};
-use crate::session::saved::SavedQueueEntry;
-use crate::thin::SmallCodeSort;
-use crate::topic::SubscriptionFilter;
 
 /// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
 const IMPORTED_GROUP_MEMBER_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
@@ -49,7 +49,7 @@ impl SessionsBackup {
                 }
                 false => waiting.all_backlogs().map(|(share, backlog)| (share.clone(), backlog)).collect(),
             };
-            all.small_code_sort_by_key(|(key, _)| key.clone());
+            all.sort_by_key(|(key, _)| key.clone());
             for (share, backlog) in all.iter().filter(|it| from.is_none_or(|from| *it.0 >= from.0)) {
                 let first = from.filter(|from| from.0 == **share).map_or(0, |from| from.1);
                 let has_room = |run: &&MessageRun| {
@@ -79,7 +79,7 @@ impl SessionsBackup {
                     loaded.entries::<GroupBacklogEntry>(clocks).0.into_iter().filter(|it| it.place >= first),
                 );
             }
-            loose.small_code_sort_by_key(|entry| entry.place);
+            loose.sort_by_key(|entry| entry.place);
             entries.push((share, loose));
         }
         for (share, entries) in entries {

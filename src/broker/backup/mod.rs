@@ -14,8 +14,13 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{Entry, Stamp};
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::message::{Message, QueuedMessage};
+use rumormq_mqtt::topic::discouraged_character;
+use rumormq_session::image::{SessionDeliveryProgress, SessionProtocolSnapshot};
+use rumormq_session::saved::SavedQueueEntry;
+use rumormq_storage::backlog::{BlockStore, MessageRun};
 
-use crate::backlog::{BlockStore, MessageRun};
 use crate::broker::client::Client;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
@@ -28,11 +33,6 @@ use crate::broker::settings::is_too_large_for_links;
 use crate::broker::shared::ShareGroups;
 use crate::cluster::RetainedWriteOrder;
 use crate::cluster::host::MalformedSession;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::message::{Message, QueuedMessage};
-use crate::session::image::{SessionDeliveryProgress, SessionProtocolSnapshot};
-use crate::session::saved::SavedQueueEntry;
-use crate::topic::discouraged_character;
 pub use foreign::{OtherBrokerSession, retained_backup};
 use groups::ImportedGroups;
 

@@ -8,11 +8,10 @@ use std::time::Instant;
 
 use atomic_waker::AtomicWaker;
 use parking_lot::Mutex;
+use rumormq_access::origin::ClientConnectionInfo;
+use rumormq_machine::pki::revocation::{RevokedCertificates, VerifiedClientCertificate};
 use smol_str::SmolStr;
 use tokio::sync::oneshot;
-
-use crate::access::origin::ClientConnectionInfo;
-use crate::pki::revocation::{RevokedCertificates, VerifiedClientCertificate};
 
 /// Writes to a connection's socket from any task, without waiting. Only plain TCP supports this. With other transports,
 /// the connection's own task writes.

@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-use crate::machine::clock;
+use rumormq_machine::clock;
 
 /// Each thread measures the delivery latency at most once in this time. Deliveries in between are assumed to be
 /// similar.

@@ -6,13 +6,13 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::open_turns::UnsavedDeliveryBatches;
+use rumormq_session::outbox::Outbox;
 use tokio::sync::Notify;
 
 use super::unsaved_turn::UnsavedDeliveryBurst;
 use super::{Client, ClientState};
 use crate::cluster::activity::PeriodicWorkSignal;
-use crate::custody::open_turns::UnsavedDeliveryBatches;
-use crate::session::outbox::Outbox;
 
 /// The first byte of a CONNACK, and a whole PINGRESP.
 const CONNACK: u8 = 0x20;

@@ -3,7 +3,10 @@
 
 use std::time::Instant;
 
+use rumormq_custody::SessionCatchUpRange;
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
+use rumormq_session::version::{SessionMessageId, SessionRecencyRank};
 
 use super::{Client, ClientState};
 use crate::broker::record::{
@@ -11,16 +14,13 @@ use crate::broker::record::{
     WillSnapshot,
 };
 use crate::cluster::host::ClientSessionAwareness;
-use crate::custody::SessionCatchUpRange;
-use crate::machine::clock;
-use crate::session::version::{SessionMessageId, SessionRecencyRank};
 
 /// A client that has been connected for this many milliseconds is assumed to have received its CONNACK.
 const CONNACK_ASSUMED_RECEIVED_MS: u64 = 10_000;
 
 impl ClientState {
     /// Returns a snapshot of the session, for a move or a merge. See
-    /// [`Session::export`](crate::session::Session::export).
+    /// [`Session::export`](rumormq_session::Session::export).
     pub(crate) fn export(
         &mut self,
         client: &Client,

@@ -22,13 +22,13 @@ mod writing;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 
 use parking_lot::{Mutex, MutexGuard};
+use rumormq_access::client_id::own_id;
 use rumormq_gossip::Stamp;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_router::observation::trace::OutgoingPacketTraceTap;
+use rumormq_session::Session;
 
-use crate::access::client_id::own_id;
 use crate::broker::record::SessionRecord;
-use crate::observation::trace::OutgoingPacketTraceTap;
-use crate::session::Session;
-use crate::topic::TopicFilter;
 pub use attachment::{AttachedConnection, BrokerCloseReason, ConnectionSignal, DirectSocketWrite, Handled};
 use delivery_time::DeliveryLatencyStart;
 pub use gated_output::DurabilityGate;

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
+use rumormq_access::client_id::split_mounted_client_id;
 
 use super::Client;
-use crate::access::client_id::split_mounted_client_id;
 
 /// The clients with a session on this node.
 #[derive(Debug)]

@@ -4,14 +4,14 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
+use rumormq_custody::id_reserve::{PacketIdSupply, ReservedPacketIds};
+use rumormq_session::saved::SavedSessionState;
 use smallvec::SmallVec;
 
 use super::gated_output::DurabilityGate;
 use super::sleepers::PackedOfflineSessions;
 use super::unsaved_turn::UnsavedDeliveryBurst;
 use super::{Client, ClientState};
-use crate::custody::id_reserve::{PacketIdSupply, ReservedPacketIds};
-use crate::session::saved::SavedSessionState;
 
 /// If a subscriber has more unacknowledged messages than this, a publisher does not wait for its acknowledgement, and
 /// the new message is saved instead.
@@ -56,7 +56,7 @@ pub enum StoredSessionParts {
 #[derive(Default)]
 pub struct UnsavedDeliveries {
     /// The publishers' turns (bursts of deliveries) that wait for this client's acknowledgements, oldest first. Each
-    /// has the [count](crate::session::Session::ended_and_target_deliveries) of ended deliveries at which it is complete.
+    /// has the [count](rumormq_session::Session::ended_and_target_deliveries) of ended deliveries at which it is complete.
     turns: VecDeque<(u32, Arc<UnsavedDeliveryBurst>)>,
     pub ids: ReservedPacketIds,
 }

@@ -6,6 +6,13 @@
 
 use std::sync::{Arc, Weak};
 
+use rumormq_access::Identity;
+use rumormq_mqtt::message::QueuedMessage;
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::image::SessionDeliveryProgress;
+use rumormq_session::version::SessionVersion;
+use rumormq_session::{DeliveryOptions, PackedSessionProgress, PackedSessionQueue, Session};
+use rumormq_storage::backlog::PackedBacklog;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -13,14 +20,7 @@ use super::gated_output::DurabilityGate;
 use super::save_state::{SessionSaveState, StoredSessionParts};
 use super::sleepers::{PackedOfflineSessions, PackedSessionCounts};
 use super::{Client, ClientState};
-use crate::access::Identity;
-use crate::backlog::PackedBacklog;
 use crate::broker::record::PackedSessionRecord;
-use crate::message::QueuedMessage;
-use crate::session::frames::PublishFrames;
-use crate::session::image::SessionDeliveryProgress;
-use crate::session::version::SessionVersion;
-use crate::session::{DeliveryOptions, PackedSessionProgress, PackedSessionQueue, Session};
 
 /// The persistent session of an offline client, packed to save memory.
 pub struct PackedOfflineSession {

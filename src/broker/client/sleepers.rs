@@ -7,16 +7,16 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_mqtt::message::QueuedMessage;
+use rumormq_session::saved::SavedSessionState;
+use rumormq_storage::backlog::{BlockStore, PackedBacklog};
 
 use super::Client;
 use super::gated_output::DurabilityGate;
 use super::registry::ClientRegistry;
 use super::save_state::{SessionSaveState, StoredSessionParts};
-use crate::backlog::{BlockStore, PackedBacklog};
 use crate::cluster::Cluster;
-use crate::machine::clock;
-use crate::message::QueuedMessage;
-use crate::session::saved::SavedSessionState;
 
 /// The shared bookkeeping of a node's packed offline sessions, and the context for unpacking them. Its locks are taken
 /// under a client's lock.

@@ -3,10 +3,11 @@
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_router::MatchOptions;
+
 use super::Client;
 use crate::broker::record::{ConnectionRecord, PackedSessionRecord};
-use crate::router::MatchOptions;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The backlog of a connected client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use rumormq_machine::clock;
+use rumormq_router::observation::trace::{Happening, OutgoingPacketTraceTap, Trace, TraceEvent, message};
+use rumormq_session::SessionDeliveryOutcome;
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::outbox::Outbox;
+
 use super::{Client, ClientState};
-use crate::machine::clock;
-use crate::observation::trace::{Happening, OutgoingPacketTraceTap, Trace, TraceEvent, message};
-use crate::session::SessionDeliveryOutcome;
-use crate::session::frames::PublishFrames;
-use crate::session::outbox::Outbox;
 
 impl Client {
     /// Returns whether the client may be traced.

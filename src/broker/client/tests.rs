@@ -6,8 +6,8 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::task::{Wake, Waker};
 use std::time::Instant;
 
-use crate::codec::packet::{Packet, ProtocolVersion};
-use crate::session::NegotiatedParameters;
+use rumormq_mqtt::codec::packet::{Packet, ProtocolVersion};
+use rumormq_session::NegotiatedParameters;
 
 use super::*;
 

@@ -9,13 +9,13 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_session::ack_ring::AckSlot;
 
 use super::Client;
 use super::attachment::BrokerCloseReason;
 use super::gated_output::DurabilityGate;
 use crate::cluster::host::{Receipt, WaitingPublisher};
-use crate::machine::clock;
-use crate::session::ack_ring::AckSlot;
 
 /// The kind of sender that waits until its messages to persistent sessions are acknowledged or saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,11 +4,12 @@ use std::io::{self, IoSlice};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_session::SentPacketCounts;
+use rumormq_session::outbox::{Outbox, VECTORED_WRITE_SLICES_MAX};
+
 use super::attachment::{AttachedConnection, BrokerCloseReason, ConnectionSignal};
 use super::guard::ClientGuard;
 use super::{Client, ClientState};
-use crate::session::SentPacketCounts;
-use crate::session::outbox::{Outbox, VECTORED_WRITE_SLICES_MAX};
 
 /// Most times in a row that a task writes an outbox which other tasks keep filling.
 const OUTBOX_WRITE_ROUNDS_MAX: usize = 4;

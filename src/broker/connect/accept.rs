@@ -1,15 +1,16 @@
 //! Decides whether to accept a CONNECT, and what has to be awaited before.
 
+use rumormq_access::Identity;
+use rumormq_access::client_id::split_mounted_client_id;
+use rumormq_mqtt::codec::packet::{Connect, ReasonCode};
+
 use super::ClientConnector;
 use super::open::AcceptedConnection;
 use super::pending_connect::{ConnectStage, PendingConnect};
-use crate::access::Identity;
-use crate::access::client_id::split_mounted_client_id;
 use crate::broker::auth::{ConnectRefused, InitialAuthResult, ProvedIdentity};
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::naming::BRIDGE_CLIENT_ID_PREFIX;
-use crate::codec::packet::{Connect, ReasonCode};
 
 /// A CONNECT with its connection.
 pub struct ConnectRequest<'a> {

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+use rumormq_router::observation::trace::{Happening, TraceEvent};
+
 use super::ClientConnector;
 use crate::broker::client::{Client, ClientGuard};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::PendingWill;
-use crate::machine::clock;
-use crate::observation::trace::{Happening, TraceEvent};
 
 /// The way in which a connection ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,10 +3,11 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+
 use super::ClientAdmission;
 use crate::broker::auth::WindowedEventCounts;
 use crate::broker::context::{DisconnectReason, Disconnected, IncidentKind};
-use crate::machine::clock;
 
 /// Client identifiers whose connections were recently taken over.
 #[derive(Debug)]

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::RwLock;
+use rumormq_mqtt::codec::packet::ReasonCode;
 
 use super::ClientAdmission;
 use crate::broker::client::{BrokerCloseReason, Client};
 use crate::cluster::handover::{DrainTarget, preferred_node};
-use crate::codec::packet::ReasonCode;
 
 /// The nodes that clients are sent to while this node is drained.
 #[derive(Debug, Default)]

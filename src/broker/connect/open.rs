@@ -3,12 +3,20 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::edge::{edge_name, edge_session_client_id};
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_access::{ConnectDenial, Identity};
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{
+    ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode,
+};
+use rumormq_session::outbox::Outbox;
+use rumormq_session::{NegotiatedParameters, Session, SessionLimits};
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason, NoLongerOwedReason};
+
 use super::ClientConnector;
 use super::session_user::other_user;
-use crate::access::edge::{edge_name, edge_session_client_id};
-use crate::access::lane::EdgePriorityLane;
-use crate::access::{ConnectDenial, Identity};
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason, NoLongerOwedReason};
 use crate::broker::auth::{ConnectRefused, ProvedIdentity};
 use crate::broker::client::{AttachedConnection, Client, ClientGuard, ClientState};
 use crate::broker::context::FlushAndMetricsBatch;
@@ -17,11 +25,6 @@ use crate::broker::record::{ConnectionRecord, SessionRecord};
 use crate::broker::settings::Limits;
 use crate::broker::tables::EdgeRights;
 use crate::cluster::sets::RequestedSessionKind;
-use crate::codec;
-use crate::codec::packet::{ConnAck, Connect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode};
-use crate::machine::clock;
-use crate::session::outbox::Outbox;
-use crate::session::{NegotiatedParameters, Session, SessionLimits};
 
 /// An accepted connection. Its CONNACK is in the session's outbox.
 #[derive(Debug)]

@@ -5,24 +5,25 @@ use std::net::SocketAddr;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
+use rumormq_access::Identity;
+use rumormq_access::method::AuthExchange;
+use rumormq_access::password::hashing::Verification;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
+use rumormq_mqtt::topic::discouraged_character;
+use rumormq_router::observation::trace::Happening;
+use rumormq_session::outbox::Outbox;
+
 use super::ClientConnector;
 use super::open::AcceptedConnection;
 use super::session_user::EarlierSession;
 use super::takeover_order::QueuedTakeover;
-use crate::access::Identity;
-use crate::access::method::AuthExchange;
-use crate::access::password::hashing::Verification;
 use crate::broker::auth::{AuthMethodAnswer, ConnectRefused, ProvedIdentity, auth, step_auth_exchange};
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::cluster::handover::{ConnectionSuperseded, PendingSession};
 use crate::cluster::sets::RequestedSessionKind;
-use crate::codec;
-use crate::codec::packet::{Auth, Connect, Packet, ProtocolVersion, ReasonCode};
-use crate::machine::clock;
-use crate::observation::trace::Happening;
-use crate::session::outbox::Outbox;
-use crate::topic::discouraged_character;
 
 /// The future that a connect waits for. Dropping it cancels the wait. The error is the reason code for CONNACK.
 pub type Wait<T> = Pin<Box<dyn Future<Output = Result<T, ReasonCode>> + Send>>;
@@ -318,12 +319,12 @@ mod tests {
     use std::sync::Arc;
     use std::task::Waker;
 
+    use rumormq_mqtt::codec::packet::Properties;
     use tokio::sync::oneshot;
 
     use super::*;
     use crate::broker::client::ConnectionSignal;
     use crate::broker::tests::{batch, broker};
-    use crate::codec::packet::Properties;
 
     /// Returns a connect that waits until the test sends the result.
     fn waiting() -> (Box<PendingConnect>, oneshot::Sender<Result<ConnectGuards, ReasonCode>>) {

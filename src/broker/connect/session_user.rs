@@ -6,14 +6,15 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use rumormq_access::edge::edge_name;
+use rumormq_access::{Identity, SessionUser};
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::ReasonCode;
+
 use super::ClientConnector;
-use crate::access::edge::edge_name;
-use crate::access::{Identity, SessionUser};
 use crate::broker::auth::ConnectRefused;
 use crate::broker::client::{Client, ClientState};
 use crate::broker::context::IncidentKind;
-use crate::codec::packet::ReasonCode;
-use crate::machine::clock;
 
 /// A node's knowledge of the user of a client's earlier session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

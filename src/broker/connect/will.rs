@@ -1,18 +1,19 @@
 //! Checks the will of a CONNECT.
 
+use rumormq_access::Identity;
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::actions::TopicActionSet;
+use rumormq_access::edge::edge_name;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_mqtt::codec::packet::{Connect, Properties, ProtocolVersion, QoS, ReasonCode, Will};
+use rumormq_mqtt::topic::{Topic, discouraged_character};
+
 use crate::broker::client::AttachedConnection;
 
 use super::ClientConnector;
-use crate::access::Identity;
-use crate::access::acl::AclRefusal;
-use crate::access::actions::TopicActionSet;
-use crate::access::edge::edge_name;
-use crate::access::lane::EdgePriorityLane;
 use crate::broker::auth::ConnectRefused;
 use crate::broker::naming::edge_status_topic;
 use crate::broker::record::PendingWill;
-use crate::codec::packet::{Connect, Properties, ProtocolVersion, QoS, ReasonCode, Will};
-use crate::topic::{Topic, discouraged_character};
 
 impl ClientConnector {
     /// Refuses a CONNECT whose will has an invalid topic, needs a disabled feature, or is not authorized.
@@ -83,9 +84,10 @@ impl ClientConnector {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_access::acl::Acl;
+    use rumormq_access::{AccessConfig, AccessControl};
+
     use super::*;
-    use crate::access::acl::Acl;
-    use crate::access::{AccessConfig, AccessControl};
     use crate::broker::Broker;
     use crate::broker::settings::{Extras, Limits};
 

@@ -3,10 +3,11 @@
 use std::fmt;
 use std::net::SocketAddr;
 
+use rumormq_mqtt::codec::packet::ReasonCode;
+
 use super::BrokerContext;
 use super::incidents::IncidentKind;
 use crate::broker::client::BrokerCloseReason;
-use crate::codec::packet::ReasonCode;
 
 /// The reason why a connection of a client has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

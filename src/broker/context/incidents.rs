@@ -4,8 +4,8 @@ use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::hash::{BuildHasher, RandomState};
 
-use crate::machine::clock;
 use parking_lot::Mutex;
+use rumormq_machine::clock;
 
 /// The most incidents that a node keeps for all clients together, and the most that it returns for one client.
 const CLIENT_INCIDENTS_MAX: (usize, usize) = (32_768, 10);

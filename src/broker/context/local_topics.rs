@@ -1,11 +1,12 @@
 //! Keeps the messages of `local_topics` in their site when a session goes to another one.
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_session::image::SessionProtocolSnapshot;
+use rumormq_storage::backlog::CountedPublishIds;
+
 use super::BrokerContext;
-use crate::backlog::CountedPublishIds;
 use crate::broker::record::SessionSnapshotHeader;
-use crate::machine::clock::InstantWallConverter;
-use crate::session::image::SessionProtocolSnapshot;
-use crate::topic::TopicFilter;
 
 impl BrokerContext {
     /// Returns whether the messages of a topic never leave their site.

@@ -6,11 +6,11 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
+use rumormq_mqtt::message::{DeliveryToken, Message, PortableDeliveryToken};
+use rumormq_session::image::MovedMessageAcceptor;
+use rumormq_storage::backlog::MessageRun;
 
 use super::BrokerContext;
-use crate::backlog::MessageRun;
-use crate::message::{DeliveryToken, Message, PortableDeliveryToken};
-use crate::session::image::MovedMessageAcceptor;
 
 /// Lets sessions share equal messages. It finds them by the hash of their publish identifier, or else of their content.
 #[derive(Debug, Default)]
@@ -65,8 +65,9 @@ impl MovedMessageAcceptor for BrokerContext {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_mqtt::topic::Topic;
+
     use super::*;
-    use crate::topic::Topic;
 
     #[test]
     fn sessions_share_the_messages_that_they_have_in_common() {

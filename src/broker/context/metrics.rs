@@ -2,10 +2,10 @@
 
 use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, Opts, Registry};
+use rumormq_access::ConnectDenial;
+use rumormq_storage::backlog::LossReason;
 
 use super::disconnects::DisconnectReason;
-use crate::access::ConnectDenial;
-use crate::backlog::LossReason;
 
 /// The metrics of the broker. Tasks update frequent counters once before they yield, not for each message.
 #[derive(Debug)]

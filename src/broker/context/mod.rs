@@ -17,19 +17,19 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::RwLock;
+use rumormq_custody::NodePhase;
 use rumormq_gossip::{MemberState, Stamp};
+use rumormq_machine::clock;
+use rumormq_router::observation::slow::SlowSubscribers;
+use rumormq_router::observation::top_topics::TopTopics;
+use rumormq_router::observation::trace::Tracer;
+use rumormq_storage::backlog::BlockStore;
 
-use crate::backlog::BlockStore;
 use crate::broker::naming::is_edge_link_client;
 use crate::broker::record::SessionRecoveryPoint;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
 use crate::cluster::activity::PeriodicWorkSignal;
-use crate::custody::NodePhase;
-use crate::machine::clock;
-use crate::observation::slow::SlowSubscribers;
-use crate::observation::top_topics::TopTopics;
-use crate::observation::trace::Tracer;
 pub use batch::FlushAndMetricsBatch;
 pub(crate) use batch::STATE_CHANGES_BEFORE_YIELD;
 pub use disconnects::{DisconnectReason, Disconnected};

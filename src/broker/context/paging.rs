@@ -3,14 +3,16 @@
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::{
+    BacklogReceiver, BacklogRemovalReason, LoadedMessageRun, LossReason, MessageRun,
+};
 use tokio::sync::Notify;
 
 use super::BrokerContext;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LoadedMessageRun, LossReason, MessageRun};
 use crate::broker::client::{Client, ClientState};
 use crate::cluster::shared::NamedBacklogs;
-use crate::machine::clock::InstantWallConverter;
-use crate::topic::SubscriptionFilter;
 
 /// The requests to load runs (stored groups of backlog messages) that clients wait for. A client has at most one.
 #[derive(Debug, Default)]

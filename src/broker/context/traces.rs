@@ -5,17 +5,18 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{Connect, Packet, PacketId, ReasonCode};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::MatchedReceivers;
+use rumormq_router::observation::trace::{
+    Happening, OutgoingPacketTraceTap, Trace, TraceEvent, message, packet, truncate_event_text,
+};
+
 use super::BrokerContext;
 use super::batch::FlushAndMetricsBatch;
 use crate::broker::client::{Client, ClientState, Subscriber};
-use crate::codec::packet::{Connect, Packet, PacketId, ReasonCode};
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::observation::trace::{
-    Happening, OutgoingPacketTraceTap, Trace, TraceEvent, message, packet, truncate_event_text,
-};
-use crate::router::MatchedReceivers;
-use crate::topic::Topic;
 
 /// Most subscribers that are named for one message.
 const TRACED_SUBSCRIBER_NAMES_MAX: usize = 20;

@@ -8,6 +8,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::{CombinedSubscriptionOptions, GroupMemberSelector, MatchOptions};
+use rumormq_session::SessionDeliveryOutcome;
+use rumormq_session::frames::PublishFrames;
 
 use super::last_publishes::LastRetainedPublishes;
 use super::{Deliverer, DeliveryCause, is_for_urgent_session};
@@ -15,13 +22,6 @@ use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::RetainedCorrection;
 use crate::broker::retained::value;
-use crate::codec::packet::QoS;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::message::ApplicationMessage;
-use crate::router::{CombinedSubscriptionOptions, GroupMemberSelector, MatchOptions};
-use crate::session::SessionDeliveryOutcome;
-use crate::session::frames::PublishFrames;
-use crate::topic::Topic;
 
 /// The most corrections (resent retained messages) that a connection sends before it lets other tasks run.
 const RETAINED_RESENDS_BEFORE_YIELD: usize = 256;
@@ -72,7 +72,7 @@ impl Deliverer {
     pub(crate) fn send_missed_retained(&self, client: &Arc<Client>, topics: &BTreeSet<String>) {
         let filters = if topics.is_empty() { return } else { client.lock().record.unshared_filters() };
         let (mut batch, mut missed) =
-            (FlushAndMetricsBatch::new(crate::machine::clock::now()), BTreeSet::new());
+            (FlushAndMetricsBatch::new(rumormq_machine::clock::now()), BTreeSet::new());
         for filter in filters {
             let prefix = Vec::from_iter(filter.literal_prefix()).join("/");
             missed.extend(topics.range(prefix.clone()..).take_while(|it| it.starts_with(&prefix)));

@@ -16,6 +16,8 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, Winner};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_router::{MatchOptions, Router};
 use tokio::sync::oneshot::{self, error::TryRecvError};
 
 use super::Deliverer;
@@ -27,8 +29,6 @@ use crate::broker::record::RetainedCorrection;
 use crate::broker::retained::{LapseId, MissedRetainedUpdate, RETAINED_FORWARD_TIMEOUT, value};
 use crate::cluster::Cluster;
 use crate::cluster::sets::SILENT_RETAINED_REMOVAL_MARK;
-use crate::codec::packet::QoS;
-use crate::router::{MatchOptions, Router};
 
 /// The most topics and subscribers that one tick handles.
 const RETAINED_RESEND_WORK_PER_TICK: usize = 5000;

@@ -10,13 +10,13 @@ use std::sync::{Arc, Weak};
 use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
+use rumormq_mqtt::message::{PublishId, QueuedMessage};
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{Session, SessionDeliveryOutcome};
+use rumormq_storage::backlog::BacklogEntry;
 
 use super::{Deliverer, DeliveryCause};
-use crate::backlog::BacklogEntry;
 use crate::broker::client::Client;
-use crate::message::{PublishId, QueuedMessage};
-use crate::session::frames::PublishFrames;
-use crate::session::{Session, SessionDeliveryOutcome};
 
 /// The last retained publish of each topic that sessions have got, by client identifier. No other lock is taken under
 /// this lock.

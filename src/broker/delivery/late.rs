@@ -2,22 +2,23 @@
 
 use std::sync::Arc;
 
-use super::{Deliverer, DeliveryCause, is_for_urgent_session};
-use crate::access::edge::edge_name;
-use crate::access::lane::EdgePriorityLane;
-use crate::backlog::{
+use rumormq_access::edge::edge_name;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_custody::{StreamRetentionPin, StreamToCurrentOwner};
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{PublishId, QueuedMessage};
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::CombinedSubscriptionOptions;
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{MessageSource, SessionDeliveryOutcome};
+use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, LoadedMessageRun, LossReason, NoLongerOwedReason,
 };
+
+use super::{Deliverer, DeliveryCause, is_for_urgent_session};
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::naming::priority_lane_of_client;
-use crate::custody::{StreamRetentionPin, StreamToCurrentOwner};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{PublishId, QueuedMessage};
-use crate::router::CombinedSubscriptionOptions;
-use crate::session::frames::PublishFrames;
-use crate::session::{MessageSource, SessionDeliveryOutcome};
-use crate::topic::Topic;
 
 impl Deliverer {
     /// Delivers a message that another node had for the client whose lock is `state`, if the client is still

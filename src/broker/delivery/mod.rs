@@ -15,9 +15,19 @@ mod stored;
 use std::num::NonZeroU32;
 use std::sync::Arc;
 
-use crate::backlog::{
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage};
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::{CombinedSubscriptionOptions, MatchOptions, MatchedLocalSubscriber, MatchedReceivers};
+use rumormq_rules::RuleEvent;
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{
+    DeliveryOptions, DropReason, LatestOnly, MessageSource, Session, SessionDeliveryOutcome, SubscriptionCopy,
+};
+use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
 };
+
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::{Client, ClientGuard, ClientState, PackedSessionGuard, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
@@ -27,15 +37,6 @@ use crate::broker::retained::RetainedMessages;
 use crate::broker::routing::Routing;
 use crate::broker::rules::RuleRunner;
 use crate::broker::settings::OverlappingSubscriptions;
-use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, DeliveryToken, Message, PublishId, QueuedMessage};
-use crate::router::{CombinedSubscriptionOptions, MatchOptions, MatchedLocalSubscriber, MatchedReceivers};
-use crate::rules::RuleEvent;
-use crate::session::frames::PublishFrames;
-use crate::session::{
-    DeliveryOptions, DropReason, LatestOnly, MessageSource, Session, SessionDeliveryOutcome, SubscriptionCopy,
-};
-use crate::topic::Topic;
 pub use corrector::MissedRetainedResender;
 use late::keep_skipped_at_origin;
 pub(super) use late::removal_reason_when_denied;

@@ -7,16 +7,17 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_router::MatchOptions;
+use rumormq_session::frames::PublishFrames;
+
 use super::{Deliverer, DeliveryCause};
 use crate::broker::client::Client;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::{PendingRetainedDeliveries, RetainedCursor};
 use crate::broker::retained::value;
-use crate::codec::packet::QoS;
-use crate::message::ApplicationMessage;
-use crate::router::MatchOptions;
-use crate::session::frames::PublishFrames;
-use crate::topic::{Topic, TopicFilter};
 
 /// Number of filters without a wildcard that are handled at once. Each matches one message at most.
 const EXACT_FILTERS_BEFORE_YIELD: usize = 64;

@@ -5,19 +5,19 @@
 
 use std::sync::Arc;
 
+use rumormq_access::callout::reads::CalloutReadAuthorizer;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
+use rumormq_router::MatchOptions;
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{DropReason, SessionDeliveryOutcome};
 use tokio::sync::Notify;
 
 use super::{Deliverer, DeliveryCause, DeliverySkipReason};
-use crate::access::callout::reads::CalloutReadAuthorizer;
 use crate::broker::auth::AclOperation;
 use crate::broker::client::{Client, ClientGuard};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::codec::packet::QoS;
-use crate::message::ApplicationMessage;
-use crate::router::MatchOptions;
-use crate::session::frames::PublishFrames;
-use crate::session::{DropReason, SessionDeliveryOutcome};
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The cached part of the access check for a subscription to a queue or a history, which holds for all its messages.
 pub(crate) struct CachedReadAccess {

@@ -3,12 +3,12 @@
 use std::sync::{Arc, Weak};
 
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
 
 use super::SessionInstaller;
 use super::install::SessionSnapshotSource;
 use crate::broker::client::{Client, with_session_here};
 use crate::cluster::host::{ArrivingSessionHandle, ClientSessionAwareness, FinishArrival, MalformedSession};
-use crate::machine::clock;
 
 /// A session that is moving to this node. Its subscriptions exist already.
 struct ArrivingSession {

@@ -5,12 +5,17 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
+use rumormq_custody::{SessionCatchUpPositions, SessionCatchUpRange};
 use rumormq_gossip::{IncarnationId, Stamp};
-
-use crate::backlog::{
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_router::observation::trace::{Happening, TraceEvent};
+use rumormq_session::Session;
+use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, BlockRef, CountedPublishIds, LossReason, MessageRun,
     NoLongerOwedReason,
 };
+
 use crate::broker::client::Client;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::endings::SessionTerminator;
@@ -21,11 +26,6 @@ use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
 use crate::cluster::host::{ClaimPurpose, DepartingSessionHandle, SessionPortion};
 use crate::cluster::origin_id_of;
-use crate::custody::{SessionCatchUpPositions, SessionCatchUpRange};
-use crate::machine::clock;
-use crate::observation::trace::{Happening, TraceEvent};
-use crate::session::Session;
-use crate::topic::TopicFilter;
 
 /// Gives up sessions that other nodes claim.
 pub struct OutgoingHandovers {

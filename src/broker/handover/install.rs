@@ -5,7 +5,14 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::SessionCatchUpRange;
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_session::Session;
+use rumormq_session::image::MESSAGE_NUMBER_MAX;
+use rumormq_session::saved::SavedSessionState;
+use rumormq_session::version::SessionRecencyRank;
 
 use super::SessionInstaller;
 use crate::broker::client::{Client, ClientState, Subscriber};
@@ -14,14 +21,6 @@ use crate::broker::record::{
     SessionMergeMetadata, SessionRecordSnapshot, SessionRecoveryPoint, SessionSnapshot, SessionSnapshotHeader,
 };
 use crate::cluster::host::MalformedSession;
-use crate::custody::SessionCatchUpRange;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::session::Session;
-use crate::session::image::MESSAGE_NUMBER_MAX;
-use crate::session::saved::SavedSessionState;
-use crate::session::version::SessionRecencyRank;
-use crate::thin::CollectBTree;
-use crate::topic::SubscriptionFilter;
 
 /// The least delay for the will of a session from the disk. By then the keeper has said if it has published the will.
 const RESTORED_WILL_DELAY_MIN: Duration = Duration::from_secs(3);
@@ -291,5 +290,5 @@ fn has_older_claim(former: &Client, claim: Stamp) -> bool {
 
 /// Returns, for each origin, the number below which the replica of a lost node has had all publishes.
 fn replica_positions_by_origin(part: &SessionCatchUpRange) -> BTreeMap<u64, u64> {
-    part.after.iter().map(|(origin, position)| (*origin, position.from)).collect_map()
+    part.after.iter().map(|(origin, position)| (*origin, position.from)).collect::<BTreeMap<_, _>>()
 }

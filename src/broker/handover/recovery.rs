@@ -2,19 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use rumormq_custody::SessionCatchUpRange;
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_session::saved::SavedSessionState;
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason};
 
 use super::SessionInstaller;
 use super::install::SessionSnapshotSource;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason};
 use crate::broker::persistence::RestoredSession;
 use crate::broker::record::{SessionRecordSnapshot, SessionSnapshotHeader};
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_id_of;
-use crate::custody::SessionCatchUpRange;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::session::saved::SavedSessionState;
 
 impl SessionInstaller {
     pub(crate) fn restore_session(&self, restored: RestoredSession) -> Result<(), MalformedSession> {

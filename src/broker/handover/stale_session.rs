@@ -13,8 +13,18 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_custody::SessionCatchUpRange;
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::message::{PublishId, QueuedMessage};
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
+use rumormq_router::MatchOptions;
+use rumormq_session::version::SessionRecencyRank;
+use rumormq_session::{MessageSource, Session};
+use rumormq_storage::backlog::{
+    BacklogItem, BacklogReceiver, BacklogRemovalReason, LossReason, NoLongerOwedReason,
+};
+
 use super::SessionInstaller;
-use crate::backlog::{BacklogItem, BacklogReceiver, BacklogRemovalReason, LossReason, NoLongerOwedReason};
 use crate::broker::client::{Client, ClientState, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::{
@@ -22,13 +32,6 @@ use crate::broker::record::{
     SessionSnapshot,
 };
 use crate::cluster::host::{ClientSessionAwareness, MalformedSession, MergedSessionPart};
-use crate::custody::SessionCatchUpRange;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::message::{PublishId, QueuedMessage};
-use crate::router::MatchOptions;
-use crate::session::version::SessionRecencyRank;
-use crate::session::{MessageSource, Session};
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 impl SessionInstaller {
     /// Decodes the snapshot of a session that another node has sent.

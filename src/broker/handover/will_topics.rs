@@ -8,10 +8,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock;
 
 use super::SessionInstaller;
 use crate::broker::client::Client;
-use crate::machine::clock;
 
 /// How long the sessions of a takeover share one collection. A client that has connected since has announced itself to them.
 const WILL_TOPICS_SHARED_FOR: Duration = Duration::from_secs(1);

@@ -1,10 +1,11 @@
 //! Answers the queries of readers from the records on this node.
 
-use super::Histories;
-use crate::cluster::shared::StoredHistoryPage;
-use crate::history::{
+use rumormq_storage::history::{
     HistoryPage, HistoryScanAnswer, HistoryScanQuery, HistoryTrackPages, NextPage, RECORDS_LOST_MARKER, scan,
 };
+
+use super::Histories;
+use crate::cluster::shared::StoredHistoryPage;
 
 impl Histories {
     /// Answers a query from this node's history records. `is_far` means that the reader is in another site, so

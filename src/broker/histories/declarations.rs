@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_storage::history::{History, HistoryConfig, HistoryPage, HistoryTrackPages};
+
 use super::Histories;
-use crate::history::{History, HistoryConfig, HistoryPage, HistoryTrackPages};
-use crate::topic::TopicFilter;
 
 /// The most former filters, and the most removed histories, that a node remembers.
 const FORMER_DECLARATIONS_MAX: usize = 10 * HistoryConfig::MAX;

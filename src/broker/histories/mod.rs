@@ -1,4 +1,4 @@
-//! Records this node's publishes in [histories](crate::history), deletes old records, and delivers records to sessions.
+//! Records this node's publishes in [histories](rumormq_storage::history), deletes old records, and delivers records to sessions.
 //!
 //! For example, node A records the publishes to `farm/#` in the history `farm`. The client `dashboard` subscribes to
 //! `$replay/farm/1h/farm/#`, and gets the last hour's records. This folder asks no other node for records:
@@ -17,17 +17,17 @@ use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_router::Router;
+use rumormq_storage::history::History;
 use tokio::sync::Notify;
 
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::BrokerStorage;
-use crate::codec::packet::QoS;
-use crate::history::History;
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::router::Router;
 pub use readers::{HistoryReader, ReplayOutcome};
 pub use retention::HistorySize;
 

@@ -5,6 +5,18 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
+use rumormq_router::MatchOptions;
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{DropReason, SessionDeliveryOutcome};
+use rumormq_storage::history::RECORDS_POSSIBLY_LOST_MARKER;
+use rumormq_storage::history::{
+    FoundHistorySpan, HISTORY_EXTRA_RETENTION_US, History, HistoryPosition, HistoryRecord, ReplayRequest,
+    ReplayStart, SpanContent, gap_topic,
+};
 use tokio::sync::Notify;
 
 use super::Histories;
@@ -13,18 +25,6 @@ use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::DeliveryCause;
 use crate::broker::delivery::{CachedReadAccess, JobOrRecordAccess, QueueOrHistorySubscription};
 use crate::broker::record::ReplayProgress;
-use crate::codec::packet::{PropertySet, ProtocolVersion, QoS, ReasonCode};
-use crate::history::RECORDS_POSSIBLY_LOST_MARKER;
-use crate::history::{
-    FoundHistorySpan, HISTORY_EXTRA_RETENTION_US, History, HistoryPosition, HistoryRecord, ReplayRequest,
-    ReplayStart, SpanContent, gap_topic,
-};
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::router::MatchOptions;
-use crate::session::frames::PublishFrames;
-use crate::session::{DropReason, SessionDeliveryOutcome};
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// With this many readers, a node refuses new subscriptions to histories. Existing subscriptions are always served.
 const HISTORY_READERS_MAX: usize = 500;

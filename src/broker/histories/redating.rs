@@ -7,8 +7,9 @@
 
 use std::sync::Arc;
 
+use rumormq_storage::history::{HistoryTrackPages, NextPage};
+
 use super::Histories;
-use crate::history::{HistoryTrackPages, NextPage};
 
 /// The most pages (groups of history records) that get corrected timestamps in one call. Other periodic work waits
 /// meanwhile.

@@ -4,16 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::Histories;
-use crate::backlog::{
+use rumormq_machine::clock;
+use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, Retention, RetentionConfigTable,
 };
-use crate::history::{
+use rumormq_storage::history::{
     HISTORY_EXTRA_RETENTION_US, HistoryConfig, HistoryPage, HistoryTrackPages, RECORDS_LOST_MARKER,
     RECORDS_POSSIBLY_LOST_MARKER,
 };
-use crate::machine::clock;
-use crate::thin::{CollectBTree, SmallCodeSort};
+
+use super::Histories;
 
 /// The most pages (groups of history records) that one call deletes. Other periodic work waits meanwhile.
 pub(super) const DELETED_HISTORY_PAGES_PER_TICK: usize = 2000;
@@ -114,7 +114,7 @@ impl Histories {
         }
         self.context.with_groups(|it| it.join_pages_of_ended_recordings());
         self.report_damaged_records();
-        parts.small_code_sort_by_key(|part| part.oldest);
+        parts.sort_by_key(|part| part.oldest);
         // `max_bytes` applies per recording node. If records taken over displaced a node's own, a restart would halve a
         // history.
         let mut bytes: BTreeMap<(&str, u64), usize> = BTreeMap::new();
@@ -198,7 +198,7 @@ impl Histories {
     /// Reports the loss of history records whose block no node has, once for each block. Their pages stay listed, so
     /// that readers learn of the gap.
     fn report_damaged_records(&self) {
-        let lost: BTreeSet<u64> = self.context.blocks.lost().into_iter().collect_set();
+        let lost: BTreeSet<u64> = self.context.blocks.lost().into_iter().collect();
         let announced = std::mem::replace(&mut *self.announced.lock(), lost.clone());
         if lost.is_subset(&announced) {
             return;

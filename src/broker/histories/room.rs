@@ -10,10 +10,10 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_storage::backlog::BacklogUsage;
 
 use super::Histories;
 use super::retention::{DELETED_HISTORY_PAGES_PER_TICK, HistoryPartSize};
-use crate::backlog::BacklogUsage;
 
 /// The percentage of a budget from which history records are deleted to make room. That is before the log warns, or
 /// publishes are refused.
@@ -124,7 +124,7 @@ impl Histories {
                 let is_over = self
                     .router
                     .history(&part.key.history)
-                    .map(|it| crate::backlog::Retention::of_history(&it.config))
+                    .map(|it| rumormq_storage::backlog::Retention::of_history(&it.config))
                     .is_none_or(|it| {
                         part.oldest < Some(now.saturating_sub(it.max_age.as_micros() as u64))
                             || part.bytes > it.max_bytes

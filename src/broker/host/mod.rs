@@ -9,9 +9,12 @@ mod replicas;
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
+use rumormq_access::SessionUser;
 use rumormq_gossip::{Entry, IncarnationId, Stamp};
+use rumormq_mqtt::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
+use rumormq_router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 
-use crate::access::SessionUser;
 use crate::broker::Broker;
 use crate::broker::client::Handled;
 use crate::broker::context::FlushAndMetricsBatch;
@@ -23,9 +26,6 @@ use crate::cluster::host::{
     RetainedSource, RouteHost, SessionHost, WhenStored,
 };
 use crate::cluster::wire::GroupRebalanceMessage;
-use crate::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
-use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The cluster's handle to the broker. The reference is weak, so that the cluster does not keep the broker alive.
 pub struct ClusterHost(pub Weak<Broker>);

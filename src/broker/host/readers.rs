@@ -2,19 +2,20 @@
 
 use std::sync::Arc;
 
+use rumormq_custody::{
+    CatchUpReplyEffect, CatchUpStreamSelection, FinishedCatchUpRange, SessionCatchUpPositions,
+    SessionCatchUpRange, StreamToCurrentOwner,
+};
+use rumormq_machine::clock;
+use rumormq_mqtt::message::QueuedMessage;
+use rumormq_mqtt::topic::Topic;
+use rumormq_session::MessageSource;
+
 use super::ClusterHost;
 use crate::broker::client::{Client, ClientState, with_session_here};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::Deliverer;
 use crate::cluster::host::{CatchUpHost, CatchUpReply};
-use crate::custody::{
-    CatchUpReplyEffect, CatchUpStreamSelection, FinishedCatchUpRange, SessionCatchUpPositions,
-    SessionCatchUpRange, StreamToCurrentOwner,
-};
-use crate::machine::clock;
-use crate::message::QueuedMessage;
-use crate::session::MessageSource;
-use crate::topic::Topic;
 
 impl ClusterHost {
     fn client(&self, id: &str) -> Option<Arc<Client>> {

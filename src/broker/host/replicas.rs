@@ -4,10 +4,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::SessionUser;
+use rumormq_custody::{
+    HeldWill, ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
+    WillNews,
+};
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::Topic;
 
 use super::ClusterHost;
-use crate::access::SessionUser;
 use crate::broker::Broker;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::HeldReplicas;
@@ -17,12 +23,6 @@ use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::{ReplicaHost, ReplicatedSession};
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{
-    HeldWill, ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
-    WillNews,
-};
-use crate::machine::clock;
-use crate::topic::Topic;
 
 impl ClusterHost {
     /// Calls `work` with the broker, if it still exists.

@@ -2,9 +2,9 @@
 
 use std::num::NonZeroU32;
 
-use crate::access::edge::edge_name;
-use crate::access::lane::EdgePriorityLane;
-use crate::topic::TopicFilter;
+use rumormq_access::edge::edge_name;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_mqtt::topic::TopicFilter;
 
 /// The first level of the broker's own topics.
 pub const SYS_TOPIC_ROOT: &str = "$SYS";

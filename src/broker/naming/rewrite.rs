@@ -6,12 +6,12 @@
 use std::sync::Arc;
 
 use regex_lite::Regex;
+use rumormq_mqtt::topic::{FilterIndex, Level, NodeId, Topic, TopicFilter};
 use serde::Deserialize;
 use smallvec::SmallVec;
 
 use super::template::{ClientIdAndUsername, TopicTemplate};
 use super::topic_memo::{PerTopicCache, TopicCacheValue};
-use crate::topic::{FilterIndex, Level, NodeId, Topic, TopicFilter};
 
 /// A rule that renames topics.
 #[derive(Clone, Debug, Deserialize)]

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::topic::Topic;
+use rumormq_mqtt::topic::Topic;
 
 /// Memory for an entry in addition to its topic and the heap memory of its value.
 const TOPIC_CACHE_ENTRY_OVERHEAD: usize = 96;

@@ -1,9 +1,10 @@
 //! Reads the operators' decisions about access from the state of a node that does not run.
 
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError};
+
 use super::ACCESS_ENTRIES_TABLE;
 use super::restore::entries;
 use crate::broker::tables::{AccessRowKind, ClusterConfigRevision};
-use crate::store::{StateFile, StoreChanges, StoreError};
 
 /// The stored users, operators, bans, edges, invitations and revisions of the configuration, including withdrawn ones.
 #[derive(Default)]

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 use super::entries::{for_each_decoded_entry, write};
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table with the number of the last saved batch of each incarnation of the node.
 pub(super) const LAST_SAVED_BATCH_TABLE: StoreTable = StoreTable("batches");

@@ -7,13 +7,13 @@
 
 use std::collections::BTreeMap;
 
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use serde::{Deserialize, Serialize};
 
 use super::entries::{append_store_value, decode_number_key, for_each_raw};
 use super::sessions::{
     SESSION_DELIVERY_PROGRESS_TABLE, SESSION_QUEUE_ENTRIES_TABLE, session_queue_entry_key,
 };
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of bundles, each with the new messages of several offline sessions. The key is the bundle's
 /// [number](bundle_number_of_session), and the value is its [`BundledOfflineMessage`]s, one after the other.

@@ -2,6 +2,9 @@
 
 use std::sync::atomic::Ordering;
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_storage::store::StoreChanges;
+
 use super::durability_gate::SaveBatchWaiters;
 use super::entries::write;
 use super::full_sync::ReplicaFullSync;
@@ -12,8 +15,6 @@ use crate::broker::client::WaitingSenderKind;
 use crate::cluster::SavedForwardPositions;
 use crate::cluster::forward::StoredForwardStreamKey;
 use crate::cluster::replicas::ReplicaScope;
-use crate::machine::clock::InstantWallConverter;
-use crate::store::StoreChanges;
 
 impl BrokerStorage {
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.

@@ -1,4 +1,4 @@
-//! Holds back output to clients until the changes that caused it are [safe](crate::custody::saver): written, and on the
+//! Holds back output to clients until the changes that caused it are [safe](rumormq_custody::saver): written, and on the
 //! keeper.
 //!
 //! 1. A task that changes stored state [holds back](crate::broker::client::ClientState::withhold) the output of every client
@@ -13,10 +13,11 @@
 
 use std::sync::Arc;
 
+use rumormq_machine::clock;
+
 use super::BrokerStorage;
 use crate::broker::client::{BrokerCloseReason, Client, UnsavedDeliveryBurst};
 use crate::cluster::SavedForwardPositions;
-use crate::machine::clock;
 
 /// The most waiting clients and publishers that one task answers after a batch is saved.
 const SAVE_WAITERS_RELEASED_PER_TASK: usize = 64;

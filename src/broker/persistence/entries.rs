@@ -1,9 +1,8 @@
 //! Encodes and decodes the entries of the store.
 
+use rumormq_storage::store::{StateFile, StoreError, StoreTable};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-
-use crate::store::{StateFile, StoreError, StoreTable};
 
 /// Encodes a value.
 pub fn write(value: &impl Serialize) -> Vec<u8> {

@@ -1,14 +1,14 @@
-//! Saves and restores the pins of this node's [floors](crate::custody::StreamRetentionPins). A pin marks the position from which an
+//! Saves and restores the pins of this node's [floors](rumormq_custody::StreamRetentionPins). A pin marks the position from which an
 //! origin has to keep its forwarded messages for a session.
 
+use rumormq_custody::StreamRetentionPin;
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 use super::BrokerStorage;
 use super::entries::{decode_pair_or_default, for_each_raw, write};
 use crate::cluster::Cluster;
-use crate::custody::StreamRetentionPin;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
-use crate::topic::TopicFilter;
 
 /// The table of pins: the stream positions from which origins keep messages for a session. The key is the client
 /// identifier. The value is a zero byte, the pins, and the session's routes. Earlier releases wrote a non-empty list

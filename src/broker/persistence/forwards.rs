@@ -4,6 +4,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::Message;
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
@@ -11,9 +14,6 @@ use super::entries::{decode_pair_or_default, for_each_raw, write};
 use crate::cluster::forward::{ForwardStreamId, StoredForwardChange, StoredForwardStreamKey};
 use crate::cluster::stream::SavedForward;
 use crate::cluster::wire::forward::PublishNumberAndStamp;
-use crate::machine::clock::InstantWallConverter;
-use crate::message::Message;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of messages that this node has to forward: a [`PendingForwardEntry`] by the destination's name and the position
 /// in the stream.

@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
 use parking_lot::Mutex;
+use rumormq_custody::NodePhase;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 use super::BrokerStorage;
 use super::entries::{for_each_raw, write};
-use crate::custody::NodePhase;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
-use crate::topic::SubscriptionFilter;
 
 /// The table of groups that have members on other nodes. The key is the shared subscription, and the value is empty.
 const GROUPS_WITH_REMOTE_MEMBERS_TABLE: StoreTable = StoreTable("groups");

@@ -4,7 +4,7 @@
 //! changes that are saved together, takes the message to A's disk and to A's keeper B. Then the publisher gets its
 //! PUBACK.
 //!
-//! The broker serves from memory, except for the paged-out parts ([runs](crate::backlog)) of long backlogs. It notes
+//! The broker serves from memory, except for the paged-out parts ([runs](rumormq_storage::backlog)) of long backlogs. It notes
 //! what changes (`UnsavedChanges`). The saver task regularly collects these changes ([`BrokerStorage::take_unsaved`]) and writes
 //! them in one batch, so the disk has a recent and consistent state. Without a saver, nothing is noted.
 //!
@@ -41,7 +41,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::{Mutex, RwLock, RwLockReadGuard};
+use rumormq_custody::SessionStreamPosition;
 use rumormq_gossip::{Entry, IncarnationId};
+use rumormq_router::{MatchedReceivers, Router, ShareGroup};
+use rumormq_storage::store::{StoreChanges, StoreTable};
 
 use crate::broker::client::{DurabilityGate, PackedOfflineSessions, Subscriber};
 use crate::broker::context::BrokerContext;
@@ -49,9 +52,6 @@ use crate::broker::delayed::DelayedMessages;
 use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::cluster::host::WhenStored;
-use crate::custody::SessionStreamPosition;
-use crate::router::{MatchedReceivers, Router, ShareGroup};
-use crate::store::{StoreChanges, StoreTable};
 pub use access_decisions::AccessDecisions;
 use batches::SaveBatchNumbers;
 pub use durability_gate::SaveBatchWaiters;

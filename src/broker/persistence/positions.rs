@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
+use rumormq_custody::SessionStreamPosition;
 use rumormq_gossip::IncarnationId;
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 use super::BrokerStorage;
 use super::entries::{for_each_decoded_entry, write};
-use crate::custody::SessionStreamPosition;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// A [`SessionStreamPosition`] by the origin of the stream.
 pub(super) const STREAM_POSITIONS_TABLE: StoreTable = StoreTable("positions");

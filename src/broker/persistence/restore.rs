@@ -6,6 +6,10 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{Message, QueuedMessage};
+use rumormq_storage::backlog::MessageRun;
+use rumormq_storage::store::{PackedMap, StateFile, StoreError, StoreTable};
 
 use super::entries::{decode_number_key, for_each_decoded_entry, for_each_raw};
 use super::saved_message::{SavedDelayedMessage, SavedMessage};
@@ -16,12 +20,8 @@ use super::sessions::{
 use super::shares::RestoredGroupMessages;
 use super::stored_session::{StoredSession, StoredSessionQueueEntry};
 use super::{ACCESS_ENTRIES_TABLE, BrokerStorage, DELAYED_MESSAGES_TABLE};
-use crate::backlog::MessageRun;
 use crate::broker::record::SessionSnapshot;
 use crate::cluster::host::MalformedSession;
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{Message, QueuedMessage};
-use crate::store::{PackedMap, StateFile, StoreError, StoreTable};
 
 /// A session from the disk.
 pub struct RestoredSession {

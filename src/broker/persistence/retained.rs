@@ -7,14 +7,14 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{Entry, Stamp};
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 use super::BrokerStorage;
 use super::restore::{RestoredEntryCounts, entries};
 use crate::broker::retained::summary;
 use crate::broker::settings::is_too_large_for_links;
-use crate::codec::packet::QoS;
-use crate::machine::clock;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The key is the topic. The value is the stamp (8 bytes, little endian), followed by the value in the replicated set.
 /// A tombstone has only the stamp.

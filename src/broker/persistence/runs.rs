@@ -2,16 +2,17 @@
 
 use std::sync::atomic::Ordering;
 
+use rumormq_storage::backlog::{MessageRun, MessageRunChanges, UnclearedLosses};
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
+
 use super::BrokerStorage;
 use super::entries::{for_each_raw, write};
-use crate::backlog::{MessageRun, MessageRunChanges, UnclearedLosses};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// The table of message losses that no operator has seen yet: one [`UnclearedLosses`] under an empty key.
 const UNSEEN_LOSSES_TABLE: StoreTable = StoreTable("losses");
 
-/// The table of the wall clock's jumps: one [`ClockSteps`](crate::backlog::ClockSteps) under an empty key.
+/// The table of the wall clock's jumps: one [`ClockSteps`](rumormq_storage::backlog::ClockSteps) under an empty key.
 const CLOCK_STEPS_TABLE: StoreTable = StoreTable("clock_steps");
 
 impl BrokerStorage {

@@ -1,10 +1,10 @@
 //! The stored forms of messages.
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{Message, PortableMessage};
 use serde::{Deserialize, Serialize};
 
 use super::entries::append_store_value;
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{Message, PortableMessage};
 
 /// A message in a form that outlives the process.
 #[derive(Serialize, Deserialize)]

@@ -1,7 +1,7 @@
 //! Saves persistent sessions.
 //!
 //! Each saved session has a number, which is part of the keys of its entries: its [`SessionSnapshotHeader`], its
-//! [progress](crate::session::image::SessionDeliveryProgress), and a reference to each of its messages. Each message itself is
+//! [progress](rumormq_session::image::SessionDeliveryProgress), and a reference to each of its messages. Each message itself is
 //! stored once. A session is marked as changed under its client's lock. It is compared with its saved state when a
 //! batch is collected. So a change that is marked late is written late, but not lost.
 
@@ -10,7 +10,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLockWriteGuard};
+use rumormq_custody::SessionStreamPosition;
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{DeletableMessages, Message, QueuedMessage};
+use rumormq_session::image::SessionDeliveryProgress;
+use rumormq_session::saved::{SavedQueueEntry, SavedSessionState, SessionDiff};
+use rumormq_session::version::SessionVersion;
+use rumormq_storage::store::{StoreChanges, StoreTable};
 
 use super::BrokerStorage;
 use super::bundles::{BundledOfflineMessage, OfflineMessageBundles};
@@ -26,24 +33,17 @@ use crate::broker::client::{
 use crate::broker::context::BrokerContext;
 use crate::broker::record::{SessionMergeLog, SessionSnapshotHeader};
 use crate::cluster::origin_id_of;
-use crate::custody::SessionStreamPosition;
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{DeletableMessages, Message, QueuedMessage};
-use crate::session::image::SessionDeliveryProgress;
-use crate::session::saved::{SavedQueueEntry, SavedSessionState, SessionDiff};
-use crate::session::version::SessionVersion;
-use crate::store::{StoreChanges, StoreTable};
 
 /// The table of sessions without their messages: a [`SessionSnapshotHeader`] and its [`SessionMergeLog`] by session number.
 pub(super) const SESSION_HEADERS_TABLE: StoreTable = StoreTable("sessions");
 /// The progress of sessions with their messages, by number: a [`SessionDeliveryProgress`], the [`SessionVersion`], and whether the
-/// next packet identifiers are [reserved](crate::custody::id_reserve).
+/// next packet identifiers are [reserved](rumormq_custody::id_reserve).
 pub(super) const SESSION_DELIVERY_PROGRESS_TABLE: StoreTable = StoreTable("progress");
 /// The table that says which session has which message queued. The key is the session's number and the message's number
 /// in the session. The value is the number of the message in [`SESSION_MESSAGES_TABLE`] and a [`SavedQueueEntry`]. For a message of a
 /// shared subscription, the origin that also holds the message follows.
 pub(super) const SESSION_QUEUE_ENTRIES_TABLE: StoreTable = StoreTable("queued");
-/// The table of sessions' paged-out messages: a [run](crate::backlog::MessageRun) by the session's number and the number of
+/// The table of sessions' paged-out messages: a [run](rumormq_storage::backlog::MessageRun) by the session's number and the number of
 /// the run's first message.
 pub(super) const PAGED_SESSION_MESSAGES_TABLE: StoreTable = StoreTable("runs");
 /// The messages of sessions: a [`SavedMessage`] by number.

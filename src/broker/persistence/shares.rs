@@ -5,23 +5,23 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::GroupMemberSelector;
+use rumormq_session::Session;
+use rumormq_session::saved::SavedSessionState;
+use rumormq_storage::backlog::MessageRun;
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
 use super::entries::{decode_number_key, decode_pair_or_default, for_each_raw, write};
-use crate::backlog::MessageRun;
 use crate::broker::context::BrokerContext;
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
 use crate::cluster::shared::BacklogKey;
 use crate::cluster::shared::{BacklogChange, NamedBacklogs, StoredGroupBacklog};
 use crate::cluster::{Cluster, origin_id_of};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::Message;
-use crate::router::GroupMemberSelector;
-use crate::session::Session;
-use crate::session::saved::SavedSessionState;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
-use crate::topic::SubscriptionFilter;
 
 /// The table of messages that wait for groups: a [`SavedGroupMessage`] and its position in the backlog, by entry number. For a
 /// [`NonPersistentMemberMessage`], the origin that also holds the message follows.

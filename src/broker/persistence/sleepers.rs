@@ -6,10 +6,11 @@
 
 use std::sync::Arc;
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_storage::store::StoreChanges;
+
 use super::BrokerStorage;
 use crate::broker::client::Client;
-use crate::machine::clock::InstantWallConverter;
-use crate::store::StoreChanges;
 
 /// How many changed sessions are examined before the task yields to others.
 const UNSAVED_SESSIONS_PER_YIELD: usize = 256;

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use rumormq_mqtt::message::{Message, QueuedMessage};
+use rumormq_session::image::SessionProtocolSnapshot;
+use rumormq_session::saved::SavedQueueEntry;
+use rumormq_storage::backlog::MessageRun;
+
 use super::entries::decode_pair_or_default;
 use super::sessions::read_progress;
-use crate::backlog::MessageRun;
 use crate::broker::record::{SessionMergeMetadata, SessionSnapshot};
-use crate::message::{Message, QueuedMessage};
-use crate::session::image::SessionProtocolSnapshot;
-use crate::session::saved::SavedQueueEntry;
 
 /// A session's saved reference to one of its messages: a value of the table `QUEUED`.
 pub(super) struct StoredSessionQueueEntry {

@@ -7,16 +7,16 @@
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::{HeldWill, NodePhase};
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
 use super::entries::{decode_number_key, for_each_decoded_entry, write};
 use crate::broker::client::{Client, ClientState};
 use crate::broker::record::{PendingWill, WillSnapshot};
-use crate::custody::{HeldWill, NodePhase};
-use crate::machine::clock;
-use crate::store::{StateFile, StoreChanges, StoreError, StoreTable};
 
 /// A [`SavedWill`] by the number of the session.
 pub(super) const WILLS_TABLE: StoreTable = StoreTable("wills");

@@ -4,11 +4,10 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::RwLock;
-
-use crate::codec::packet::PropertySet;
-use crate::rules::{EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY};
-use crate::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirth};
-use crate::topic::{Topic, TopicFilter};
+use rumormq_mqtt::codec::packet::PropertySet;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_rules::sparkplug::{BIRTH_ID_USER_PROPERTY, SparkplugBirth};
+use rumormq_rules::{EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY};
 
 /// The filters of the topics that this edge node sends to its hub. Their messages are marked with publisher and time.
 #[derive(Default)]

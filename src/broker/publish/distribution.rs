@@ -2,8 +2,14 @@
 
 use std::sync::Arc;
 
+use rumormq_mqtt::codec::packet::{PacketId, Publish, QoS, ReasonCode};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_router::MatchedReceivers;
+use rumormq_session::IncomingPublishAction;
+use rumormq_session::ack_ring::{AckSlot, OwedAck};
+use rumormq_storage::backlog::trace_publish_identity;
+
 use super::PublishPipeline;
-use crate::backlog::trace_publish_identity;
 use crate::broker::client::{Client, ClientState, SenderAwaitingAck, Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::PublishArrivalPath;
@@ -11,11 +17,6 @@ use crate::broker::persistence::BrokerStorage;
 use crate::cluster::host::{Receipt, WaitingPublisher};
 use crate::cluster::wire::forward::ForwardTargetGroups;
 use crate::cluster::{Peer, RetainedWrite};
-use crate::codec::packet::{PacketId, Publish, QoS, ReasonCode};
-use crate::message::ApplicationMessage;
-use crate::router::MatchedReceivers;
-use crate::session::IncomingPublishAction;
-use crate::session::ack_ring::{AckSlot, OwedAck};
 
 /// A publisher that has to get a PUBACK or PUBREC.
 pub(crate) struct PublisherAwaitingAck<'a> {

@@ -4,6 +4,9 @@ use std::sync::{Arc, Weak};
 use std::time::Instant;
 
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
+use rumormq_mqtt::message::{ApplicationMessage, DeliveryTokenOrigin, PublishId};
+use rumormq_router::MatchCache;
 
 use super::PublishPipeline;
 use crate::broker::client::{SenderAwaitingAck, Subscriber, WaitingSenderKind};
@@ -11,9 +14,6 @@ use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::PublishArrivalPath;
 use crate::cluster::host::{ForwardCopy, InboundForwardHandler, Receipt};
 use crate::cluster::wire::forward::ForwardRecipients;
-use crate::machine::clock;
-use crate::message::{ApplicationMessage, DeliveryTokenOrigin, PublishId};
-use crate::router::MatchCache;
 
 /// Delivers the publishes that another node forwards over one link.
 pub struct ForwardedPublishReceiver {

@@ -17,6 +17,8 @@ mod submit;
 
 use std::sync::Arc;
 
+use rumormq_router::Router;
+
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
@@ -27,7 +29,6 @@ use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::rules::RuleRunner;
 use crate::broker::shared::ShareGroups;
-use crate::router::Router;
 pub(crate) use distribution::{PublisherAwaitingAck, acknowledge};
 pub use inbound::ForwardedPublishReceiver;
 pub use operator::{DetailedPublishError, Published, Unpublished};

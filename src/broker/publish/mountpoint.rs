@@ -4,12 +4,13 @@
 //! Topics below `$SYS` are the same for all clients. `$share/GROUP/`, `$exclusive/` and `$delayed/SECONDS/` stay in
 //! front of the mountpoint.
 //!
-//! [`Session::set_mountpoint`]: crate::session::Session::mount
+//! [`Session::set_mountpoint`]: rumormq_session::Session::mount
+
+use rumormq_mqtt::codec::packet::Properties;
+use rumormq_mqtt::topic::{Topic, TopicError};
 
 use super::resolved_topic::TopicResolver;
 use crate::broker::naming::SYS_TOPIC_ROOT;
-use crate::codec::packet::Properties;
-use crate::topic::{Topic, TopicError};
 
 impl TopicResolver {
     /// Calls `then` with the topic and the properties of a publish or will, after putting the mountpoint in front of

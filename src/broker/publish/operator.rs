@@ -5,19 +5,20 @@ use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
 
+use rumormq_access::Identity;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
+use rumormq_mqtt::message::Message;
+use rumormq_rules::RowOrigin;
+use rumormq_session::Session;
+
 use super::PublishPipeline;
 use super::distribution::PublisherAwaitingAck;
 use super::submit::{PublishRejection, PublishSource};
-use crate::access::Identity;
 use crate::broker::client::{AttachedConnection, Client, ConnectionSignal};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::SessionRecord;
-use crate::codec;
-use crate::codec::packet::{PacketId, ProtocolVersion, Publish, QoS, ReasonCode};
-use crate::machine::clock;
-use crate::message::Message;
-use crate::rules::RowOrigin;
-use crate::session::Session;
 
 /// Longest time to wait for the acknowledgement.
 const OPERATOR_PUBLISH_ACK_TIMEOUT: Duration = Duration::from_secs(10);
@@ -172,7 +173,7 @@ impl PublishPipeline {
             dup: false,
             qos: message.qos,
             retain: message.retain,
-            topic: crate::topic::Topic::new(message.topic()).ok(),
+            topic: rumormq_mqtt::topic::Topic::new(message.topic()).ok(),
             packet_id: None,
             properties: message.properties(),
             payload: message.payload(),

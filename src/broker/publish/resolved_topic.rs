@@ -4,8 +4,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::edge::edge_name;
+use rumormq_mqtt::codec::packet::{PropertySet, ReasonCode};
+use rumormq_mqtt::topic::{Topic, TopicError, discouraged_character};
+use rumormq_rules::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
+
 use super::claims::HubBoundTopics;
-use crate::access::edge::edge_name;
 use crate::broker::client::Client;
 use crate::broker::context::BrokerContext;
 use crate::broker::delayed;
@@ -14,9 +18,6 @@ use crate::broker::naming::{
     is_own_bridge_state, is_own_edge_state,
 };
 use crate::broker::routing::Routing;
-use crate::codec::packet::{PropertySet, ReasonCode};
-use crate::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
-use crate::topic::{Topic, TopicError, discouraged_character};
 
 /// The rules that make the final topic of a publish: mountpoint, delay and renaming.
 pub struct TopicResolver {

@@ -1,15 +1,15 @@
 //! Publishes that wait because routes of a peer are missing: this node would acknowledge them although it does not know
-//! all their subscribers. All input waits here while the node is [waking](crate::custody::WaitAfterSuspension).
+//! all their subscribers. All input waits here while the node is [waking](rumormq_custody::WaitAfterSuspension).
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rumormq_mqtt::codec::packet::{Packet, Publish, QoS};
 
 use crate::broker::client::ConnectionSignal;
 use crate::broker::context::BrokerContext;
-use crate::codec::packet::{Packet, Publish, QoS};
 
 /// The connections that wait until this node has its peers' routes, or has caught up after its process was suspended.
 pub struct RouteBarrier {

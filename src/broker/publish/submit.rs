@@ -2,14 +2,24 @@
 
 use std::sync::Arc;
 
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::callout::actions::CalloutAction;
+use rumormq_custody::NodePhase;
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{QoS, ReasonCode};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::observation::trace::{self, Happening};
+use rumormq_router::{MatchCache, MatchedReceivers, Router};
+use rumormq_rules::sparkplug;
+use rumormq_rules::{RowOrigin, RuleEvent};
+use rumormq_session::Session;
 
 use super::PublishPipeline;
 use super::claims::with_edge_properties;
 use super::distribution::{PublisherAwaitingAck, acknowledge};
 use super::resolved_topic::{ResolvedTopic, TopicResolver};
-use crate::access::acl::AclRefusal;
-use crate::access::callout::actions::CalloutAction;
 use crate::broker::auth::{Authorizer, AuthzDecision, AuthzTarget};
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
@@ -18,16 +28,6 @@ use crate::broker::naming::RewriteCache;
 use crate::broker::record::{PendingWill, SessionRecord};
 use crate::broker::retained::{RetainedFull, WhenRetainedFull};
 use crate::cluster::RetainedWriteOrder;
-use crate::codec::packet::{QoS, ReasonCode};
-use crate::custody::NodePhase;
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::observation::trace::{self, Happening};
-use crate::router::{MatchCache, MatchedReceivers, Router};
-use crate::rules::{RowOrigin, RuleEvent};
-use crate::session::Session;
-use crate::sparkplug;
-use crate::topic::Topic;
 
 /// Most delayed messages that are published at once, before other periodic work.
 const DELAYED_PUBLISHES_PER_TICK: usize = 10_000;

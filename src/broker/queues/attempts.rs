@@ -6,11 +6,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::backoff::Backoff;
+use rumormq_machine::suspicion::{CHEAP_RETRY_BACKOFF, ItemFailureCount};
+use rumormq_mqtt::message::{JobFailure, Message};
 use serde::{Deserialize, Serialize};
-
-use crate::backoff::Backoff;
-use crate::message::{JobFailure, Message};
-use crate::suspicion::{CHEAP_RETRY_BACKOFF, ItemFailureCount};
 
 const JOB_ATTEMPTS_PROPERTY: &str = "rumormq-attempts";
 /// The user property of a redelivery, with the number of earlier deliveries.

@@ -5,6 +5,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{
+    DeliveryToken, DeliveryTokenOrigin, JobFailure, JobLeaseId, SharedDeliveryOutcome,
+};
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::{GroupMemberSelector, MatchOptions};
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{DropReason, Session, SessionDeliveryOutcome};
 
 use super::JobQueues;
 use super::inbox::{JobAwaitingWorker, JobSendResult};
@@ -19,12 +27,6 @@ use crate::broker::delivery::{
 };
 use crate::cluster::Cluster;
 use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage};
-use crate::codec::packet::QoS;
-use crate::message::{DeliveryToken, DeliveryTokenOrigin, JobFailure, JobLeaseId, SharedDeliveryOutcome};
-use crate::router::{GroupMemberSelector, MatchOptions};
-use crate::session::frames::PublishFrames;
-use crate::session::{DropReason, Session, SessionDeliveryOutcome};
-use crate::topic::Topic;
 
 /// The connection of a worker.
 pub(super) struct WorkerConnection {

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
 
 use super::attempts::JobAttempts;
 use super::table::QueueId;
 use super::worker::{SentJob, WorkerId, Workers};
 use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage};
-use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
 
 /// The jobs of one queue that wait on this node for a local worker. `handle_*` take input, and `poll_*` give output.
 /// Outcomes are reported directly to the jobs' origins.

@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{DeliveryTokenOrigin, JobLeaseId, Message, SharedDeliveryOutcome};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::ShareGroup;
+
 use super::JobQueues;
 use super::attempts::JobAttempts;
 use super::inbox::JobAwaitingWorker;
 use crate::broker::client::{Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::cluster::wire::forward::ForwardedGroupDelivery;
-use crate::codec::packet::QoS;
-use crate::message::{DeliveryTokenOrigin, JobLeaseId, Message, SharedDeliveryOutcome};
-use crate::router::ShareGroup;
-use crate::topic::SubscriptionFilter;
 
 impl JobQueues {
     /// Appends a job with QoS 1 or 2. Its publisher is answered when the job is done or stored, whichever is first.

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::backoff::Backoff;
+use rumormq_mqtt::message::{JobFailure, JobLeaseId, SharedDeliveryOutcome};
 
 use super::table::QueueId;
-use crate::backoff::Backoff;
-use crate::message::{JobFailure, JobLeaseId, SharedDeliveryOutcome};
 
 /// The most bytes of unfinished jobs that an origin sends to a node, for each worker on that node.
 const LEASED_JOB_BYTES_PER_WORKER_MAX: usize = 16 << 20;

@@ -5,6 +5,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
+use rumormq_router::{ShareGroup, ShareTarget, Strategy};
+use rumormq_storage::backlog::BacklogEntry;
 
 use super::attempts::{JobAttempts, RetryDecision};
 use super::inbox::JobAwaitingWorker;
@@ -12,14 +15,11 @@ use super::ledger::{EndedJobLeases, JobAwaitingRetry, JobLeaseLedger};
 use super::mailbox::JobOutcomeReporter;
 use super::table::ServedQueue;
 use super::{JobQueues, WantedRuns};
-use crate::backlog::BacklogEntry;
 use crate::broker::client::Subscriber;
 use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::shared::NamedBacklogs;
 use crate::cluster::wire::forward::OwnedGroupDelivery;
 use crate::cluster::{Cluster, Peer};
-use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
-use crate::router::{ShareGroup, ShareTarget, Strategy};
 
 /// The most jobs of one queue that are handled in one pass, before other work gets to run.
 pub(super) const QUEUE_JOBS_PER_PASS_MAX: usize = 1000;

@@ -6,6 +6,8 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
+use rumormq_mqtt::topic::SubscriptionFilter;
 use tokio::sync::Notify;
 
 use super::inbox::JobAwaitingWorker;
@@ -13,8 +15,6 @@ use super::worker::WorkerId;
 use crate::broker::client::Client;
 use crate::broker::client::UnsavedDeliveryBurst;
 use crate::cluster::wire::GroupRebalanceMessage;
-use crate::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
-use crate::topic::SubscriptionFilter;
 
 pub(super) enum QueueEvent {
     /// The queue may have jobs to give out.

@@ -43,8 +43,11 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{JobLeaseId, SharedDeliveryOutcome};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::{GroupMemberSelector, Router, Strategy};
+use rumormq_storage::backlog::MessageRun;
 
-use crate::backlog::MessageRun;
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Client;
 use crate::broker::client::Subscriber;
@@ -54,9 +57,6 @@ use crate::broker::persistence::BrokerStorage;
 use crate::broker::settings::QueueConfig;
 use crate::cluster::Cluster;
 use crate::cluster::wire::GroupRebalanceMessage;
-use crate::message::{JobLeaseId, SharedDeliveryOutcome};
-use crate::router::{GroupMemberSelector, Router, Strategy};
-use crate::topic::SubscriptionFilter;
 use mailbox::{QueueEvent, QueueEventMailbox};
 pub use orders::{InspectedJob, LocalQueueStats};
 use table::QueueTable;

@@ -3,20 +3,20 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, BacklogSize, NoLongerOwedReason};
+
 use super::attempts::JobAttempts;
 use super::handing::WorkerConnection;
 use super::lending::QUEUE_JOBS_PER_PASS_MAX;
 use super::table::ServedQueue;
 use super::worker::Workers;
 use super::{JobQueues, WantedRuns};
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, BacklogSize, NoLongerOwedReason};
 use crate::cluster::Cluster;
 use crate::cluster::host::GroupBacklogEntry;
 use crate::cluster::shared::NamedBacklogs;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::message::Message;
-use crate::thin::SmallCodeSort;
-use crate::topic::SubscriptionFilter;
 
 /// A queue or a worker counts as stuck after this time without progress, plus the queue's `ack_wait` if it has one.
 const QUEUE_OR_WORKER_STUCK_AFTER: Duration = Duration::from_secs(60);
@@ -125,7 +125,7 @@ impl JobQueues {
                 );
             }
         }
-        entries.small_code_sort_by_key(|entry| entry.place);
+        entries.sort_by_key(|entry| entry.place);
         messages.extend(entries.into_iter().map(|entry| entry.message));
         let shown = |message: Arc<Message>| {
             let attempts = JobAttempts::of(&message);

@@ -4,6 +4,11 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_machine::log_throttle::LogThrottle;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_router::ShareGroup;
+
 use super::JobQueues;
 use super::handing::WorkerConnection;
 use super::inbox::JobInbox;
@@ -12,10 +17,6 @@ use super::worker::Workers;
 use crate::broker::client::{Subscriber, UnsavedDeliveryBurst};
 use crate::broker::naming::JOBS_TOPIC_PREFIX;
 use crate::broker::settings::QueueLimits;
-use crate::log_throttle::LogThrottle;
-use crate::router::ShareGroup;
-use crate::topic::SubscriptionFilter;
-use crate::topic::TopicFilter;
 
 /// The suffix that turns a queue's name into the name of its dead-letter backlog. No queue can be declared with such a
 /// name, so no worker can read that backlog.

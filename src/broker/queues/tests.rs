@@ -3,13 +3,14 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::message::{JobFailure, JobLeaseId, Message};
+use rumormq_mqtt::topic::Topic;
+
 use super::attempts::{JobAttempts, RetryDecision};
 use super::inbox::{JobAwaitingWorker, JobInbox, JobSendResult};
 use super::ledger::{EndedJobLeases, JobAwaitingRetry, JobLeaseLedger};
 use super::worker::{Worker, Workers};
 use crate::broker::tests::OtherNode;
-use crate::message::{JobFailure, JobLeaseId, Message};
-use crate::topic::Topic;
 
 struct Stand {
     ledger: JobLeaseLedger,

@@ -10,10 +10,10 @@ use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, SharedDeliveryOutcome};
 use smallvec::SmallVec;
 
 use super::table::QueueId;
-use crate::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, SharedDeliveryOutcome};
 
 const WORKER_INITIAL_JOB_WINDOW: usize = 4;
 /// A worker's acknowledgements within this time count as one burst, whose size shows how many jobs it handles at once.

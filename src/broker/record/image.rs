@@ -10,15 +10,15 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::message::{PortableMessage, QueuedMessage};
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_session::image::{PortableQueuedMessage, SessionProtocolSnapshot};
+use rumormq_session::version::SessionRecencyRank;
 use serde::{Deserialize, Serialize};
 
 use super::lineage::SessionMergeMetadata;
 use super::session_record::PendingWill;
 use crate::cluster::host::MalformedSession;
-use crate::message::{PortableMessage, QueuedMessage};
-use crate::session::image::{PortableQueuedMessage, SessionProtocolSnapshot};
-use crate::session::version::SessionRecencyRank;
-use crate::topic::TopicFilter;
 
 /// The format version of a session that is encoded for a move to another node. It follows a zero byte.
 const SESSION_SNAPSHOT_FORMAT_VERSION: u8 = 1;
@@ -120,9 +120,10 @@ impl WillSnapshot {
 /// Decodes arbitrary bytes as a session from another node, for fuzzing.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn fuzz(data: &[u8]) {
+    use rumormq_session::Session;
+    use rumormq_session::image::LocalMessageAcceptor;
+
     use super::portable_record::SessionRecordSnapshot;
-    use crate::session::Session;
-    use crate::session::image::LocalMessageAcceptor;
     let _ = SessionRecordSnapshot::read(data).map(SessionRecordSnapshot::into_record);
     let Ok(SessionSnapshot { head, body, .. }) = SessionSnapshot::read(data) else { return };
     let (limits, now) = (std::sync::Arc::default(), Instant::now());

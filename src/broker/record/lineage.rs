@@ -4,14 +4,12 @@
 use std::collections::{BTreeMap, HashMap};
 use std::time::Instant;
 
+use rumormq_machine::sparse::{BoxOnWrite, ConstDefault};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::MatchOptions;
+use rumormq_session::Session;
+use rumormq_session::version::{SessionRecencyRank, SessionVersion};
 use serde::{Deserialize, Serialize};
-
-use crate::router::MatchOptions;
-use crate::session::Session;
-use crate::session::version::{SessionRecencyRank, SessionVersion};
-use crate::sparse::{BoxOnWrite, ConstDefault};
-use crate::thin::SmallCodeSort;
-use crate::topic::SubscriptionFilter;
 
 /// The most subscription changes that a session records for a later merge.
 const MERGE_LOG_FILTER_CHANGES_MAX: usize = 1000;
@@ -172,7 +170,7 @@ impl SessionMergeLog {
     fn retain_latest_changes(&mut self, keeps: impl Fn(&SubscriptionFilter) -> bool) {
         let mut kept: Vec<_> =
             std::mem::take(&mut self.changed).into_iter().filter(|(it, _)| keeps(it)).collect();
-        kept.small_code_sort_by_key(|(_, rank)| *rank);
+        kept.sort_by_key(|(_, rank)| *rank);
         self.changed = kept.into_iter().rev().take(UNSUBSCRIBE_TOMBSTONES_MAX).collect();
     }
 }

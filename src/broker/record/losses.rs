@@ -2,8 +2,9 @@
 
 use std::time::Instant;
 
+use rumormq_session::{DropReason, SessionDeliveryOutcome};
+
 use super::session_record::SessionRecord;
-use crate::session::{DropReason, SessionDeliveryOutcome};
 
 impl SessionRecord {
     /// Records that a message for the client is dropped. Returns whether to log that, which is allowed once a minute.

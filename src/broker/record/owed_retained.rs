@@ -5,11 +5,10 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use rumormq_gossip::Stamp;
-
-use crate::codec::packet::QoS;
-use crate::router::{self, RetainedSlot};
-use crate::sparse::BoxOnWrite;
-use crate::topic::TopicFilter;
+use rumormq_machine::sparse::BoxOnWrite;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_router::RetainedSlot;
 
 /// The retained messages that a client still has to get. If it subscribes to a filter again before its messages are
 /// sent, they are sent once.
@@ -37,7 +36,7 @@ pub struct RetainedCorrection {
     /// The QoS of the message; `None` for a removal.
     pub qos: Option<QoS>,
     /// Selects the subscriptions that get this correction: those whose
-    /// [`corrected_after`](crate::router::MatchOptions::corrected_after) is in this range.
+    /// [`corrected_after`](rumormq_router::MatchOptions::corrected_after) is in this range.
     pub subscribed: Range<u64>,
     /// Whether the original publish never reaches this node, so that subscribers get the message only through this
     /// correction.
@@ -74,7 +73,7 @@ pub struct RetainedCursor {
     pub(crate) live: u64,
     /// Messages that were found and not sent yet. Their number is limited.
     pub(crate) found: VecDeque<RetainedSlot>,
-    pub(crate) rest: router::RetainedTreeSearch,
+    pub(crate) rest: rumormq_router::RetainedTreeSearch,
 }
 
 impl RetainedCursor {

@@ -3,15 +3,15 @@
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+use rumormq_access::Identity;
+use rumormq_mqtt::codec::packet::ProtocolVersion;
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_router::MatchOptions;
 use serde::{Deserialize, Serialize};
 
 use super::lineage::{SessionLineage, SessionMergeMetadata};
 use super::session_record::{ConnectionRecord, SessionRecord, SessionTimers};
 use super::timers::TimerKey;
-use crate::access::Identity;
-use crate::codec::packet::ProtocolVersion;
-use crate::router::MatchOptions;
-use crate::topic::TopicFilter;
 
 /// A session with more subscriptions than this is not packed while offline, because unpacking takes time for each.
 const PACKED_SESSION_SUBSCRIPTIONS_MAX: usize = 64;

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::{Identity, ListenerScope};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_router::MatchOptions;
 use serde::{Deserialize, Serialize};
 
 use super::lineage::SessionLineage;
 use super::readings::SessionReplays;
 use super::session_record::SessionRecord;
-use crate::access::{Identity, ListenerScope};
 use crate::cluster::host::MalformedSession;
-use crate::codec::packet::QoS;
-use crate::router::MatchOptions;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The part of a [`SessionRecord`] that outlives its node.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -148,8 +148,9 @@ impl SessionRecordSnapshot {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_mqtt::codec::packet::QoS;
+
     use super::*;
-    use crate::codec::packet::QoS;
 
     #[test]
     fn a_session_keeps_the_listener_of_its_client() {

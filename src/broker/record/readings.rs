@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
+use rumormq_storage::history::{HistoryPosition, ReplayRequest, ReplayStart};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
 use super::SessionRecord;
-use crate::history::{HistoryPosition, ReplayRequest, ReplayStart};
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The progress of each of a session's subscriptions to histories, by the filter that the client has subscribed to.
 pub type SessionReplays = BTreeMap<TopicFilter, ReplayProgress>;

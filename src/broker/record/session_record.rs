@@ -6,22 +6,23 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_access::Identity;
+use rumormq_access::SessionUser;
+use rumormq_access::edge::edge_name;
+use rumormq_custody::NodePhase;
+use rumormq_machine::clock;
+use rumormq_machine::log_throttle::LogThrottle;
+use rumormq_machine::sparse::{BoxOnWrite, ConstDefault};
+use rumormq_mqtt::codec::packet::{ProtocolVersion, Will};
+use rumormq_mqtt::message::{ApplicationMessage, Message};
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_router::MatchOptions;
+use rumormq_storage::backlog::{BacklogRemovalReason, LossReason};
+
 use super::lineage::SessionLineage;
 use super::owed_retained::PendingRetainedDeliveries;
 use super::readings::SessionReplays;
 use super::timers::TimerKey;
-use crate::access::Identity;
-use crate::access::SessionUser;
-use crate::access::edge::edge_name;
-use crate::backlog::{BacklogRemovalReason, LossReason};
-use crate::codec::packet::{ProtocolVersion, Will};
-use crate::custody::NodePhase;
-use crate::log_throttle::LogThrottle;
-use crate::machine::clock;
-use crate::message::{ApplicationMessage, Message};
-use crate::router::MatchOptions;
-use crate::sparse::{BoxOnWrite, ConstDefault};
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The subscriptions, will and lifetime of a session.
 #[derive(Debug, Default)]

@@ -7,8 +7,7 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, Stamp};
-
-use crate::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 
 /// By topic, the timestamps of forwarded retained messages that subscribers can find although the replicated set lacks
 /// them.

@@ -20,17 +20,17 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::RwLock;
+use rumormq_custody::NodePhase;
 use rumormq_gossip::{Entry, Stamp};
+use rumormq_machine::clock;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_router::{RetainedSlot, RetainedTrie};
 
 use crate::broker::context::BrokerContext;
 use crate::broker::record::RetainedCursor;
 use crate::broker::settings::Limits;
 use crate::cluster::host::{HybridTime, RetainedSource};
-use crate::custody::NodePhase;
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::router::{self, RetainedSlot, RetainedTrie};
-use crate::topic::{Topic, TopicFilter};
 use ahead::RetainedAwaitingReplication;
 pub use lapses::{LapseId, MissedRetainedUpdate, MissedRetainedUpdates, RETAINED_FORWARD_TIMEOUT};
 pub(crate) use update::{RetainedFull, WhenRetainedFull};
@@ -162,8 +162,8 @@ impl RetainedMessages {
     /// Brings the expiries forward that a downtime has shortened.
     pub(super) fn reset_expiries(&self) {
         let (RetainedStore { topics, due, .. }, now) =
-            (&mut *self.kept.write(), crate::machine::clock::now());
-        let time = HybridTime { now, stamp_ms: crate::machine::clock::cluster_ms() };
+            (&mut *self.kept.write(), rumormq_machine::clock::now());
+        let time = HybridTime { now, stamp_ms: rumormq_machine::clock::cluster_ms() };
         for (at, place) in std::mem::take(due) {
             let Some(held) = topics.at_mut(place) else { continue };
             let at = expiry_of(&held.entry, self.time_for(&held.entry, time)).map_or(at, |it| it.min(at));
@@ -287,7 +287,7 @@ impl RetainedMessages {
         RetainedCursor {
             live: self.kept.read().live,
             found: VecDeque::new(),
-            rest: router::RetainedTreeSearch::default(),
+            rest: rumormq_router::RetainedTreeSearch::default(),
         }
     }
 
@@ -359,9 +359,9 @@ impl RetainedMessages {
         now: Instant,
         mut visit: impl FnMut(&IndexedRetained),
     ) {
-        let (all, mut rest) = (TopicFilter::everything(), router::RetainedTreeSearch::default());
+        let (all, mut rest) = (TopicFilter::everything(), rumormq_router::RetainedTreeSearch::default());
         if filter.is_none() {
-            rest = router::RetainedTreeSearch::including_dollar_topics();
+            rest = rumormq_router::RetainedTreeSearch::including_dollar_topics();
         }
         let mut found = Vec::new();
         while !rest.is_over() {

@@ -1,7 +1,7 @@
 use std::collections::BTreeMap;
 
-use crate::codec::packet::{PropertySet, QoS};
-use crate::message::ApplicationMessage;
+use rumormq_mqtt::codec::packet::{PropertySet, QoS};
+use rumormq_mqtt::message::ApplicationMessage;
 
 use proptest::prelude::*;
 

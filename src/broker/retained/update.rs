@@ -4,13 +4,13 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use rumormq_gossip::{Entry, Stamp};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::Topic;
 
 use super::{RetainedMessages, value};
 use crate::broker::client::Client;
 use crate::cluster::host::{HybridTime, RetainedSource};
 use crate::cluster::{RetainedWrite, RetainedWriteOrder};
-use crate::message::ApplicationMessage;
-use crate::topic::Topic;
 
 /// The part of `max_retained_bytes` by which messages that cannot be refused may exceed it: an eighth.
 const RETAINED_RESERVE_DIVISOR: usize = 8;
@@ -187,7 +187,7 @@ impl RetainedMessages {
 
     /// Returns a topic's retained message for a backup.
     pub fn back_up_retained(&self, topic: &str) -> Option<Vec<u8>> {
-        let entry = self.find(Topic::new(topic).ok()?, crate::machine::clock::now())?.entry;
+        let entry = self.find(Topic::new(topic).ok()?, rumormq_machine::clock::now())?.entry;
         Some([&entry.stamp().0.to_le_bytes(), entry.value()?].concat())
     }
 }

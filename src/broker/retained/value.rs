@@ -7,11 +7,12 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use rumormq_gossip::Entry;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{
+    ApplicationMessage, ForwardedProperties, SHARED_PAYLOAD_MIN, remaining_expiry_secs,
+};
+use rumormq_mqtt::topic::Topic;
 use serde::{Deserialize, Serialize};
-
-use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, ForwardedProperties, SHARED_PAYLOAD_MIN, remaining_expiry_secs};
-use crate::topic::Topic;
 
 /// The start of an encoded retained message. The payload follows it.
 #[derive(Debug, Serialize, Deserialize)]
@@ -124,9 +125,9 @@ mod tests {
     use proptest::option;
     use proptest::prelude::*;
     use rumormq_gossip::Stamp;
+    use rumormq_mqtt::codec::packet::PropertySet;
 
     use super::*;
-    use crate::codec::packet::PropertySet;
 
     proptest! {
         #[test]

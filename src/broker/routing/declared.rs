@@ -1,11 +1,12 @@
 //! Tells the names of queues and histories from plain topics. `$stream/farm` is reserved only while there is a history `farm`.
 
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::history::{gap_topic, history_named_in};
+
 use super::Routing;
 use super::routes::QUEUE_SUBSCRIPTION_PREFIX;
 use crate::broker::client::Client;
 use crate::broker::naming::JOBS_TOPIC_PREFIX;
-use crate::history::{gap_topic, history_named_in};
-use crate::topic::SubscriptionFilter;
 
 /// The Jaro-Winkler similarity from which a first level such as `$job` or `$Replay` counts as a mistyped reserved one.
 const TOPIC_PREFIX_TYPO_SIMILARITY_MIN: f64 = 0.9;

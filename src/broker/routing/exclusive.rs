@@ -12,10 +12,10 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
 
 use super::Routing;
 use crate::broker::client::Client;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 const EXCLUSIVE_SUBSCRIPTION_PREFIX: &str = "$exclusive/";
 
@@ -176,9 +176,10 @@ fn non_shared_filters(client: &Client) -> Vec<TopicFilter> {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_session::Session;
+
     use super::*;
     use crate::broker::record::SessionRecord;
-    use crate::session::Session;
 
     #[test]
     fn the_prefix_counts_only_if_exclusive_subscriptions_are_enabled() {

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::SubscriptionFilter;
 use tokio::sync::Notify;
 
 use super::Routing;
 use crate::broker::client::{Client, Subscriber};
-use crate::machine::clock;
-use crate::topic::SubscriptionFilter;
 
 /// How many routes are removed when a session ends.
 const ROUTES_REMOVED_INLINE_MAX: usize = 64;
@@ -81,10 +81,11 @@ impl Routing {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_mqtt::codec::packet::{PropertySet, QoS};
+
     use super::*;
     use crate::broker::tests::plain;
     use crate::broker::tests::{broker, connect_with, handle, subscribe_to};
-    use crate::codec::packet::{PropertySet, QoS};
 
     #[test]
     fn an_ended_session_is_unrouted_step_by_step() {

@@ -13,12 +13,13 @@ mod routes;
 
 use std::sync::Arc;
 
+use rumormq_router::Router;
+
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::naming::TopicRewriteRules;
 use crate::broker::settings::{AutoSubscription, Extras};
-use crate::router::Router;
 pub use exclusive::ExclusiveSubscriptionTaken;
 use exclusive::ExclusiveSubscriptions;
 use leftover_routes::EndedSessionRoutes;

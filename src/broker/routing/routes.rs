@@ -5,19 +5,20 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::edge::edge_name;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
+use rumormq_mqtt::topic::{ShareName, SubscriptionFilter, TopicFilter};
+use rumormq_router::MatchOptions;
+use rumormq_storage::history::{ReplayRequest, history_named_in};
+
 use super::Routing;
-use crate::access::acl::AclRefusal;
-use crate::access::edge::edge_name;
-use crate::access::lane::EdgePriorityLane;
 use crate::broker::auth::AclOperation;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::naming::JOBS_TOPIC_PREFIX;
 use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic, is_sys_topic_filter};
-use crate::codec::packet::{QoS, ReasonCode, RetainHandling, SubscriptionOptions};
-use crate::history::{ReplayRequest, history_named_in};
-use crate::machine::clock;
-use crate::router::MatchOptions;
-use crate::topic::{ShareName, SubscriptionFilter, TopicFilter};
 
 /// The beginning of a subscription to a queue.
 pub(super) const QUEUE_SUBSCRIPTION_PREFIX: &str = "$queue/";

@@ -5,17 +5,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-
-use super::RuleRunner;
-use crate::backlog::{
+use rumormq_custody::NodePhase;
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::message::{Message, PublishId};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_rules::{Row, SinkBacklogKeys};
+use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MESSAGE_RUN_BYTES,
 };
+
+use super::RuleRunner;
 use crate::cluster::host::SharedMessage;
-use crate::custody::NodePhase;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::message::{Message, PublishId};
-use crate::rules::{Row, SinkBacklogKeys};
-use crate::topic::SubscriptionFilter;
 
 /// The longest reason of a dead letter, in bytes.
 const DEAD_LETTER_REASON_BYTES_MAX: usize = 500;
@@ -75,7 +75,7 @@ impl RuleRunner {
         // A small budget has smaller runs, and so gives smaller batches.
         let (blocks, runs) = (&self.context.blocks, (bytes / MESSAGE_RUN_BYTES).max(3));
         let window = runs * blocks.budget().bytes_per_message_run();
-        let next_run = |backlog: &mut crate::backlog::Backlog<_>| {
+        let next_run = |backlog: &mut rumormq_storage::backlog::Backlog<_>| {
             if from > 0 {
                 backlog.unload(|run| run.last() < from);
             }
@@ -121,7 +121,7 @@ impl RuleRunner {
         through: u64,
         exit: BacklogRemovalReason,
     ) -> usize {
-        let remove = |backlog: &mut crate::backlog::Backlog<_>| {
+        let remove = |backlog: &mut rumormq_storage::backlog::Backlog<_>| {
             let before = backlog.len();
             self.context
                 .blocks

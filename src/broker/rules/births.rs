@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::Topic;
+use rumormq_rules::Births;
+use rumormq_rules::sparkplug::{SparkplugBirth, birth_certificate_topic_for};
 
 use crate::broker::retained::{RetainedMessages, value};
-use crate::machine::clock;
-use crate::rules::Births;
-use crate::sparkplug::{SparkplugBirth, birth_certificate_topic_for};
-use crate::topic::Topic;
 
 /// The most bytes of cached Sparkplug births. Beyond this size, the cache is cleared.
 const SPARKPLUG_BIRTH_CACHE_BYTES_MAX: usize = 64 << 20;

@@ -1,14 +1,15 @@
 //! Runs the SQL rules on events, such as a client connecting. An event without a rule costs only a bit test.
 
+use rumormq_access::Identity;
+use rumormq_access::client_id::{own_id, split_mounted_client_id};
+use rumormq_machine::clock;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_rules::{EVENT_RULE_USER_PROPERTY, PublishFields, RuleEvent, RuleInput, Value};
+use rumormq_session::DropReason;
+
 use super::RuleRunner;
-use crate::access::Identity;
-use crate::access::client_id::{own_id, split_mounted_client_id};
 use crate::broker::client::Client;
 use crate::broker::record::{ConnectionRecord, protocol};
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::rules::{EVENT_RULE_USER_PROPERTY, PublishFields, RuleEvent, RuleInput, Value};
-use crate::session::DropReason;
 
 /// The data of a client that SQL rules can select: its identifier with its mountpoint, its identity and its connection.
 pub(in crate::broker) struct SqlRuleClientFields<'a>(

@@ -1,4 +1,4 @@
-//! Runs [rules](crate::rules) on publishes and events, and keeps their rows for the sinks.
+//! Runs [rules](rumormq_rules) on publishes and events, and keeps their rows for the sinks.
 //!
 //! For example, a rule selects from `farm/#` for the sink `db`. When a sensor publishes to `farm/temp` on node A,
 //! `running` makes a row, which waits in A's backlog for `db` until the database has it.
@@ -15,14 +15,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use parking_lot::{Mutex, RwLock};
+use rumormq_router::Router;
+use rumormq_rules::{RowIdGenerator, RuleConfig, RuleEvent, SqlRuleSet};
 use tokio::sync::watch;
 
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
-use crate::router::Router;
-use crate::rules::{RowIdGenerator, RuleConfig, RuleEvent, SqlRuleSet};
 pub use backlogs::StoredRow;
 use births::SparkplugBirthLookup;
 pub(super) use events::SqlRuleClientFields;

@@ -4,24 +4,24 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use bytes::Bytes;
+use rumormq_access::edge::edge_name;
+use rumormq_machine::clock;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_router::MatchedReceivers;
+use rumormq_router::observation::trace::{self, Happening};
+use rumormq_rules::sparkplug::SparkplugBirth;
+use rumormq_rules::{
+    Births, EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY, PublishFields, Row, RowId, RowOrigin,
+    RuleEvent, RuleFailure, RuleInput, RulePublishProperties, SqlRule, Value,
+};
+use rumormq_storage::backlog::trace_publish_identity;
 use smallvec::SmallVec;
 
 use super::RuleRunner;
 use super::births::SparkplugBirthsAtTime;
 use super::events::SqlRuleClientFields;
-use crate::access::edge::edge_name;
-use crate::backlog::trace_publish_identity;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{FlushAndMetricsBatch, TracedPublish};
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::observation::trace::{self, Happening};
-use crate::router::MatchedReceivers;
-use crate::rules::{
-    Births, EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY, PublishFields, Row, RowId, RowOrigin,
-    RuleEvent, RuleFailure, RuleInput, RulePublishProperties, SqlRule, Value,
-};
-use crate::sparkplug::SparkplugBirth;
 
 /// The most rows of one rule for one message, and their bytes.
 const RULE_OUTPUT_ROWS_AND_BYTES_MAX: (usize, usize) = (100_000, 64 << 20);

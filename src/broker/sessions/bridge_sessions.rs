@@ -2,24 +2,24 @@
 
 use std::collections::BTreeSet;
 
+use rumormq_mqtt::topic::Topic;
+
 use super::Sessions;
 use crate::broker::naming::BRIDGE_CLIENT_ID_PREFIX;
-use crate::thin::CollectBTree;
-use crate::topic::Topic;
 
 impl Sessions {
     /// Returns the client identifiers of all bridges that have a session on any node. It reads all claims.
     pub fn bridge_sessions(&self) -> BTreeSet<String> {
         let claimed =
             self.context.cluster().map(|cluster| cluster.sets.claimed_sessions(BRIDGE_CLIENT_ID_PREFIX));
-        self.bridge_sessions_here().into_iter().chain(claimed.into_iter().flatten()).collect_set()
+        self.bridge_sessions_here().into_iter().chain(claimed.into_iter().flatten()).collect::<BTreeSet<_>>()
     }
 
     /// Returns the client identifiers of the bridges with a session on this node. Packed sessions are skipped, because
     /// a bridge's is never packed.
     pub fn bridge_sessions_here(&self) -> BTreeSet<String> {
         let here = self.registry.awake().filter(|client| client.id().starts_with(BRIDGE_CLIENT_ID_PREFIX));
-        here.map(|client| client.id().to_owned()).collect_set()
+        here.map(|client| client.id().to_owned()).collect::<BTreeSet<_>>()
     }
 
     /// Returns whether any node has a session with this client identifier.

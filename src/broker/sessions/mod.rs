@@ -13,12 +13,12 @@ use std::sync::{Arc, Weak};
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_router::observation::trace::{Order, TracePart, TraceSelector, TracerFull};
 
 use crate::broker::client::{BrokerCloseReason, Client, ClientRegistry, ClientState, Handled};
 use crate::broker::context::BrokerContext;
 use crate::broker::record::Timers;
-use crate::machine::clock;
-use crate::observation::trace::{Order, TracePart, TraceSelector, TracerFull};
 
 /// All sessions of this node.
 pub struct Sessions {

@@ -3,10 +3,11 @@
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
+use rumormq_machine::clock;
+
 use super::Sessions;
 use crate::broker::client::{BrokerCloseReason, Client, ClientState};
 use crate::broker::record::{SessionTimerKind, TimerKey};
-use crate::machine::clock;
 
 impl Sessions {
     /// Lets the session end when its expiry interval has passed from now.

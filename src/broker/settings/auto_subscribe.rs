@@ -1,10 +1,10 @@
 //! Subscriptions that every client gets when it connects, without a SUBSCRIBE.
 
+use rumormq_mqtt::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
+use rumormq_mqtt::topic::SubscriptionFilter;
 use serde::Deserialize;
 
 use crate::broker::naming::{ClientIdAndUsername, TopicTemplate};
-use crate::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
-use crate::topic::SubscriptionFilter;
 
 /// A subscription that every client gets.
 #[derive(Clone, Debug, Deserialize)]

@@ -4,10 +4,11 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-use crate::access::Identity;
+use rumormq_access::Identity;
+use rumormq_mqtt::codec::packet::{Connect, PropertySet, Publish, QoS, ReasonCode, Subscribe, Will};
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic};
+
 use crate::broker::naming::{ClientIdAndUsername, TopicTemplate};
-use crate::codec::packet::{Connect, PropertySet, Publish, QoS, ReasonCode, Subscribe, Will};
-use crate::topic::{SubscriptionFilter, Topic};
 
 /// The optional features of MQTT that clients may use. By default, all of them.
 #[derive(Clone, Debug)]

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_router::Strategy;
+use rumormq_session::SessionLimits;
+
 use super::capabilities::Capabilities;
-use crate::router::Strategy;
-use crate::session::SessionLimits;
 
 /// Limits for clients and their sessions. See `docs/reference/limits.md`.
 #[derive(Clone, Debug)]

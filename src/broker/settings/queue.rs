@@ -2,11 +2,10 @@
 
 use std::fmt;
 
+use rumormq_machine::unit::{ByteSize, ConfigDuration};
+use rumormq_mqtt::topic::{TopicFilter, check_name};
+use rumormq_storage::backlog::{BacklogBudget, Retention};
 use serde::{Deserialize, Serialize};
-
-use crate::backlog::{BacklogBudget, Retention};
-use crate::topic::{TopicFilter, check_name};
-use crate::unit::{ByteSize, ConfigDuration};
 
 /// A table `[[queue]]`: a shared subscription that collects messages while it has no member. A program makes one by
 /// deserializing such a table.

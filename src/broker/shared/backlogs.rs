@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::MessageRun;
+
 use super::ShareGroups;
-use crate::backlog::MessageRun;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
 use crate::cluster::shared::SharedMessageStore;
-use crate::topic::SubscriptionFilter;
 
 /// The most messages that are taken from one group's backlog before other work runs.
 const GROUP_BACKLOG_MESSAGES_PER_PASS: usize = 1000;

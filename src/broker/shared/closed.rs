@@ -6,13 +6,13 @@
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::{BacklogRemovalReason, LossReason, NoLongerOwedReason};
 
 use super::ShareGroups;
-use crate::backlog::{BacklogRemovalReason, LossReason, NoLongerOwedReason};
 use crate::broker::client::ClientState;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
-use crate::topic::SubscriptionFilter;
 
 /// The most closed groups that are remembered, and for how long. Messages for a forgotten group are reported as lost.
 const CLOSED_GROUPS_CAPACITY_AND_TTL: (usize, Duration) = (1000, Duration::from_secs(10));

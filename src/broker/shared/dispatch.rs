@@ -1,6 +1,6 @@
 //! Shared subscriptions: each message goes to one member of the group, anywhere in the cluster.
 //!
-//! The publisher's node chooses a node, and that node chooses one of its members. [`crate::router::ShareGroup`] has the
+//! The publisher's node chooses a node, and that node chooses one of its members. [`rumormq_router::ShareGroup`] has the
 //! rules for both. While a session has a message of QoS 1 or 2, the message carries a [`DeliveryToken`]. If the session
 //! cannot deliver the message any more, its node chooses another member.
 
@@ -9,30 +9,30 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{
+    ApplicationMessage, DeliveryToken, DeliveryTokenOrigin, Message, PublishId, QueuedMessage,
+    SharedDeliveryOutcome,
+};
+use rumormq_mqtt::topic::{ShareName, SubscriptionFilter};
+use rumormq_router::{
+    GroupMemberCount, GroupMemberSelector, MatchedReceivers, PeerGroupMembers, ShareGroup, ShareTarget,
+    Strategy,
+};
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{DropReason, SessionDeliveryOutcome};
+use rumormq_storage::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+};
 
 use super::ShareGroups;
 use super::offer::GroupDeliveryAttempt;
 use super::room::GroupMemberCapacity;
-use crate::backlog::{
-    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
-};
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::cluster::Peer;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::wire::forward::{ForwardedGroupDelivery, OwnedGroupDelivery};
-use crate::codec::packet::QoS;
-use crate::message::{
-    ApplicationMessage, DeliveryToken, DeliveryTokenOrigin, Message, PublishId, QueuedMessage,
-    SharedDeliveryOutcome,
-};
-use crate::router::{
-    GroupMemberCount, GroupMemberSelector, MatchedReceivers, PeerGroupMembers, ShareGroup, ShareTarget,
-    Strategy,
-};
-use crate::session::frames::PublishFrames;
-use crate::session::{DropReason, SessionDeliveryOutcome};
-use crate::topic::{ShareName, SubscriptionFilter};
 
 /// The result of looking for a group member that takes a message.
 enum MemberOfferOutcome {

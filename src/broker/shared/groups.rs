@@ -4,15 +4,15 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
+use rumormq_mqtt::message::QueuedMessage;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::{GroupMemberSelector, PeerGroupMembers, ShareGroup, Strategy};
 
 use super::ShareGroups;
 use crate::broker::client::{Client, ClientGuard, Subscriber};
 use crate::cluster::host::SharedMessage;
 use crate::cluster::shared::SharedMessageKeepResult;
-use crate::machine::clock;
-use crate::message::QueuedMessage;
-use crate::router::{GroupMemberSelector, PeerGroupMembers, ShareGroup, Strategy};
-use crate::topic::SubscriptionFilter;
 
 impl ShareGroups {
     /// Returns the group of a shared subscription, if it has a member on any node.

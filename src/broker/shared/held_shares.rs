@@ -7,13 +7,13 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::{PeerGroupMembers, ShareGroup, ShareMember};
 
 use super::ShareGroups;
 use crate::broker::client::Subscriber;
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::codec::packet::QoS;
-use crate::router::{PeerGroupMembers, ShareGroup, ShareMember};
-use crate::topic::SubscriptionFilter;
 
 /// The groups that have gained a connected member, and may still have messages in the sessions of offline members.
 #[derive(Debug, Default)]

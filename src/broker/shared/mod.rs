@@ -17,12 +17,13 @@ mod room;
 
 use std::sync::Arc;
 
+use rumormq_router::{Router, Strategy};
+
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
 use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::queues::JobQueues;
-use crate::router::{Router, Strategy};
 use closed::CleanlyEndedGroups;
 use held_shares::OfflineMemberSearches;
 use rebalancing::GroupsToRebalance;

@@ -2,6 +2,12 @@
 
 use std::sync::Arc;
 
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::DeliveryToken;
+use rumormq_router::{GroupMemberSelector, ShareGroup, ShareMember};
+use rumormq_session::frames::PublishFrames;
+use rumormq_session::{DropReason, Session, SessionDeliveryOutcome};
+
 use super::ShareGroups;
 use super::rebalancing::GroupsToRebalance;
 use super::room::GroupMemberCapacity;
@@ -9,11 +15,6 @@ use crate::broker::client::Subscriber;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::{Deliverer, DeliveryCause, DeliverySkipReason};
 use crate::broker::persistence::BrokerStorage;
-use crate::codec::packet::QoS;
-use crate::message::DeliveryToken;
-use crate::router::{GroupMemberSelector, ShareGroup, ShareMember};
-use crate::session::frames::PublishFrames;
-use crate::session::{DropReason, Session, SessionDeliveryOutcome};
 
 /// An attempt to give one message to one member of a group.
 pub(super) struct GroupDeliveryAttempt<'a, 'f> {

@@ -1,13 +1,13 @@
 //! How many messages of a group its members get in advance. Sessions keep these in memory, because they may have to go
 //! to another member at any time. All further ones wait in the group's backlog on the publisher's node.
 
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_router::{PeerGroupMembers, PeerIndex, ShareGroup, ShareTarget};
+use rumormq_session::Session;
 use smallvec::SmallVec;
 
 use super::ShareGroups;
 use crate::broker::client::Subscriber;
-use crate::codec::packet::QoS;
-use crate::router::{PeerGroupMembers, PeerIndex, ShareGroup, ShareTarget};
-use crate::session::Session;
 
 /// The bytes that a group's members may have queued together, in multiples of `run_bytes` (a backlog's paging unit).
 const GROUP_QUEUE_PAGING_UNITS_MAX: usize = 8;

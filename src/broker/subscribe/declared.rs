@@ -4,14 +4,15 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_mqtt::codec::packet::{RetainHandling, SubscriptionOptions};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::MatchOptions;
+
 use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::naming::JOBS_TOPIC_PREFIX;
-use crate::codec::packet::{RetainHandling, SubscriptionOptions};
-use crate::router::MatchOptions;
-use crate::topic::SubscriptionFilter;
 
 impl SubscriptionManager {
     /// Subscribes all connected clients again to those plain filters that name a newly declared queue or history.

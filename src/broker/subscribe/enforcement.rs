@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_access::Identity;
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::MatchOptions;
+use rumormq_storage::backlog::BacklogReceiver;
+
 use super::SubscriptionManager;
-use crate::access::Identity;
-use crate::backlog::BacklogReceiver;
 use crate::broker::client::{BrokerCloseReason, Client, ClientState};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::removal_reason_when_denied;
-use crate::machine::clock;
-use crate::router::MatchOptions;
-use crate::topic::Topic;
 
 impl SubscriptionManager {
     /// Applies the current access rules to all subscriptions, and removes queued messages that clients may no longer

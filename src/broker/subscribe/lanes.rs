@@ -6,14 +6,15 @@
 
 use std::sync::Arc;
 
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
+use rumormq_router::MatchOptions;
+
 use super::SubscriptionManager;
 use super::subscription::{RequestedFilter, SubscribeProgress};
 use crate::broker::client::Client;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::naming::SKIP_URGENT_SUBSCRIPTION_ID;
-use crate::codec::packet::{QoS, RetainHandling, SubscriptionOptions};
-use crate::machine::clock;
-use crate::router::MatchOptions;
 
 impl SubscriptionManager {
     /// Makes the ordinary session of a bridge or an edge skip exactly these filters, which its urgent session carries.

@@ -4,6 +4,8 @@
 use std::sync::Arc;
 use std::vec;
 
+use rumormq_mqtt::codec::packet::{Subscribe, Unsubscribe};
+use rumormq_storage::history::ReplayRequest;
 use smol_str::SmolStr;
 
 use super::SubscriptionManager;
@@ -11,8 +13,6 @@ use super::subscription::{RequestedFilter, SubscribeProgress};
 use super::unsubscription::UnsubscribeProgress;
 use crate::broker::client::Client;
 use crate::broker::context::{FlushAndMetricsBatch, STATE_CHANGES_BEFORE_YIELD};
-use crate::codec::packet::{Subscribe, Unsubscribe};
-use crate::history::ReplayRequest;
 
 /// A partly handled SUBSCRIBE or UNSUBSCRIBE: its answer so far, and the filters that are left.
 pub(crate) enum PartialSubscriptionRequest {

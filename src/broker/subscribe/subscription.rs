@@ -4,11 +4,19 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::edge::edge_name;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{
+    Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, ReasonCodes, RetainHandling,
+    SubscriptionOptions,
+};
+use rumormq_mqtt::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
+use rumormq_router::MatchOptions;
+
 use super::SubscriptionManager;
 use super::declared::reads_queue_by_other_prefix;
-use crate::access::acl::AclRefusal;
-use crate::access::edge::edge_name;
-use crate::access::lane::EdgePriorityLane;
 use crate::broker::client::{BrokerCloseReason, Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::context::IncidentKind;
@@ -17,13 +25,6 @@ use crate::broker::naming::{is_sys_topic_filter, priority_lane_of_client};
 use crate::broker::record::ReplayProgress;
 use crate::broker::routing::{EDGE_OPTIONS, ExclusiveSubscriptionTaken};
 use crate::broker::settings::Limits;
-use crate::codec::packet::{
-    Packet, PacketId, Properties, PropertySet, QoS, ReasonCode, ReasonCodes, RetainHandling,
-    SubscriptionOptions,
-};
-use crate::machine::clock;
-use crate::router::MatchOptions;
-use crate::topic::{ShareName, SubscriptionFilter, TopicFilter, discouraged_character};
 
 /// A filter of a SUBSCRIBE.
 pub(crate) struct RequestedFilter<Text> {
@@ -438,14 +439,15 @@ pub fn granted(requested: QoS) -> ReasonCode {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_mqtt::codec;
+    use rumormq_mqtt::codec::packet::{ProtocolVersion, Subscribe};
+
     use super::*;
     use crate::broker::Broker;
     use crate::broker::connection::ClientConnection;
     use crate::broker::context::STATE_CHANGES_BEFORE_YIELD;
     use crate::broker::settings::Limits;
     use crate::broker::tests::connect_with;
-    use crate::codec;
-    use crate::codec::packet::{ProtocolVersion, Subscribe};
 
     fn connect(broker: &Broker, problem_information: Option<bool>) -> ClientConnection {
         let set = PropertySet { request_problem_information: problem_information, ..PropertySet::EMPTY };
@@ -478,12 +480,12 @@ mod tests {
     fn finishing_a_subscribe_looks_for_no_retained_messages() {
         let (broker, now) = (Broker::new(Limits::default()), Instant::now());
         let set = PropertySet::EMPTY;
-        let topic = crate::topic::Topic::new("a").expect("a topic name");
-        let application = crate::message::ApplicationMessage {
+        let topic = rumormq_mqtt::topic::Topic::new("a").expect("a topic name");
+        let application = rumormq_mqtt::message::ApplicationMessage {
             topic,
             payload: b"x",
             backing: None,
-            qos: crate::codec::packet::QoS::AtMostOnce,
+            qos: rumormq_mqtt::codec::packet::QoS::AtMostOnce,
             retain: true,
             properties: &set,
             expires_at: None,
@@ -494,7 +496,7 @@ mod tests {
         let broker = Arc::new(broker);
         let ClientConnection { client, epoch, .. } = connect(&broker, None);
         let options = SubscriptionOptions {
-            qos: crate::codec::packet::QoS::AtMostOnce,
+            qos: rumormq_mqtt::codec::packet::QoS::AtMostOnce,
             no_local: false,
             retain_as_published: false,
             retain_handling: RetainHandling::Send,

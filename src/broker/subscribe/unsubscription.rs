@@ -5,16 +5,16 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::MutexGuard;
+use rumormq_access::edge::edge_name;
+use rumormq_access::lane::EdgePriorityLane;
+use rumormq_mqtt::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
+use rumormq_mqtt::topic::SubscriptionFilter;
 
 use super::SubscriptionManager;
 use super::declared::reads_queue_by_other_prefix;
-use crate::access::edge::edge_name;
-use crate::access::lane::EdgePriorityLane;
 use crate::broker::client::{BrokerCloseReason, Client};
 use crate::broker::context::{FlushAndMetricsBatch, STATE_CHANGES_BEFORE_YIELD};
 use crate::broker::naming::priority_lane_of_client;
-use crate::codec::packet::{Packet, PacketId, Properties, ReasonCode, ReasonCodes};
-use crate::topic::SubscriptionFilter;
 
 /// The results of an UNSUBSCRIBE's filters so far.
 pub(crate) struct UnsubscribeProgress {

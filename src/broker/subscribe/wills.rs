@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
+use rumormq_access::Identity;
+use rumormq_access::acl::AclRefusal;
+use rumormq_access::actions::TopicActionSet;
+use rumormq_access::edge::edge_name;
+use rumormq_access::rules::ClientAccessRules;
+use rumormq_mqtt::topic::Topic;
+
 use super::SubscriptionManager;
-use crate::access::Identity;
-use crate::access::acl::AclRefusal;
-use crate::access::actions::TopicActionSet;
-use crate::access::edge::edge_name;
-use crate::access::rules::ClientAccessRules;
 use crate::broker::auth::AclOperation;
 use crate::broker::client::Client;
 use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic};
-use crate::topic::Topic;
 
 impl SubscriptionManager {
     /// Checks that a client may have a will with this topic, and with the QoS and retain flag in `publish`. Rewrite

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use rumormq_router::Router;
+
 use crate::broker::auth::ClientAccessControl;
 use crate::broker::client::Subscriber;
 use crate::broker::context::BrokerContext;
@@ -9,7 +11,6 @@ use crate::broker::delayed::DelayedMessages;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::retained::RetainedMessages;
 use crate::broker::sessions::Sessions;
-use crate::router::Router;
 
 /// Current numbers of sessions, subscriptions and messages.
 #[derive(Clone, Copy, Debug, Default)]

@@ -5,19 +5,19 @@
 
 use std::time::Instant;
 
+use rumormq_access::Identity;
+use rumormq_access::client_id::{own_id, split_mounted_client_id};
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::Connect;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_rules::RuleEvent;
 use serde_json::{Value, json};
 
 use super::SystemTopics;
-use crate::access::Identity;
-use crate::access::client_id::{own_id, split_mounted_client_id};
 use crate::broker::client::Client;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::{ConnectionRecord, protocol};
 use crate::broker::rules::SqlRuleClientFields;
-use crate::codec::packet::Connect;
-use crate::machine::clock;
-use crate::rules::RuleEvent;
-use crate::topic::SubscriptionFilter;
 
 impl SystemTopics {
     /// Publishes that a client has connected.

@@ -22,6 +22,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
+use rumormq_router::Router;
+use rumormq_session::frames::PublishFrames;
 
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
@@ -30,12 +36,6 @@ use crate::broker::delivery::{Deliverer, DeliveryCause};
 use crate::broker::publish::{PublishPipeline, PublishSource};
 use crate::broker::rules::RuleRunner;
 use crate::broker::sessions::Sessions;
-use crate::codec::packet::QoS;
-use crate::machine::clock;
-use crate::message::ApplicationMessage;
-use crate::router::Router;
-use crate::session::frames::PublishFrames;
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 pub use census::{BrokerGaugeCollector, BrokerGauges};
 use load::SysLoadAverages;
 use values::SysTopicValues;

@@ -1,11 +1,12 @@
 //! `$SYS/sites/NAME/state`: `1` while another site can be reached, and `0` while it is unreachable.
 
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::Topic;
+
 use super::SystemTopics;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::PublishArrivalPath;
-use crate::codec::packet::QoS;
-use crate::message::ApplicationMessage;
-use crate::topic::Topic;
 
 impl SystemTopics {
     /// Publishes `$SYS/sites/NAME/state` for each site whose reachability has changed. A forgotten site's payload is

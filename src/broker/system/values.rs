@@ -2,10 +2,11 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use rumormq_machine::clock;
+
 use super::SystemTopics;
 use super::counts::SystemCounts;
 use super::load::SysLoadAverages;
-use crate::machine::clock;
 
 /// The `$SYS` topics with their values at one moment.
 pub struct SysTopicValues {

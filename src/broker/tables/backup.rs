@@ -1,12 +1,12 @@
 //! Exports and imports the replicated tables, as `catalog` declares them.
 
+use rumormq_access::team::{OPERATOR_KEY_PREFIX, OPERATOR_REMOVAL_KEY_PREFIX, OperatorChangeError};
 use rumormq_gossip::Stamp;
 
 use super::catalog::{ClusterTableRow, ClusterTableSpec, ConflictRule, Imported};
 use super::revisions::CONFIG_REVISION_KEY_PREFIX;
 use super::users::USER_KEY_PREFIX;
 use super::{BansFull, ClusterTables, UserRefused};
-use crate::team::{OPERATOR_KEY_PREFIX, OPERATOR_REMOVAL_KEY_PREFIX, OperatorChangeError};
 
 /// The kind of a key in a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

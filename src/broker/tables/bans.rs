@@ -1,9 +1,10 @@
 //! The table of bans. `ban/TARGET` has a [`Ban`].
 
+use rumormq_access::bans::{Ban, BanTarget};
+use rumormq_machine::clock;
+
 use super::catalog::{ClusterTableRow, Imported};
 use super::{ClusterTables, UserOrBanRestoreError, to_json};
-use crate::access::bans::{Ban, BanTarget};
-use crate::machine::clock;
 
 pub(super) const BAN_KEY_PREFIX: &str = "ban/";
 

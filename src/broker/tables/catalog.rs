@@ -1,13 +1,13 @@
 //! Declares each replicated table: its key prefix, which write wins, how long deletions are kept, and its backup.
 
+use rumormq_access::team::{self, TeamEntry};
 use rumormq_gossip::Stamp;
+use rumormq_storage::backlog::{LossReport, UnknownLoss};
 
 use super::{
     ClusterTables, UserOrBanRestoreError, bans, edges, invitations, queues, revisions, user_rights, users,
 };
-use crate::backlog::{LossReport, UnknownLoss};
 use crate::cluster::sets::TAKEOVER_RECORD_KEY_PREFIX;
-use crate::team::{self, TeamEntry};
 
 /// The time for which [`TombstoneRetention::Month`] keeps a key, in milliseconds.
 pub(super) const TOMBSTONE_MONTH_TTL_MS: u64 = 30 * 24 * 3600 * 1000;

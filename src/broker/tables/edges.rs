@@ -8,16 +8,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock};
+use rumormq_access::edge::{EDGE_CLIENT_ID_PREFIX, EdgeTopics, GrantConfig, edge_name};
+use rumormq_access::token_text::digest;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::Connect;
+use rumormq_mqtt::topic::check_name;
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
 use super::ClusterTables;
 use super::catalog::ClusterTableRow;
-use crate::access::edge::{EDGE_CLIENT_ID_PREFIX, EdgeTopics, GrantConfig, edge_name};
-use crate::access::token_text::digest;
-use crate::codec::packet::Connect;
-use crate::machine::clock;
-use crate::topic::check_name;
 
 /// The prefix of the keys of edges.
 pub(super) const EDGE_KEY_PREFIX: &str = "edge/";

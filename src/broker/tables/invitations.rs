@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 
 use super::ClusterTables;
 use super::catalog::ClusterTableRow;
-use crate::thin::CollectBTree;
 
 pub(super) const INVITATION_KEY_PREFIX: &str = "invitation/";
 pub(super) const MISSED_INVITATION_KEY_PREFIX: &str = "invitation-unknown-to/";
@@ -124,7 +123,7 @@ impl ClusterTables {
         let (uses, prefix) = (self.invitations.uses.read(), format!("{id}/"));
         uses.range(prefix.clone()..)
             .map_while(|(key, it)| Some((key.strip_prefix(&prefix)?.to_owned(), it.node.clone())))
-            .collect_map()
+            .collect::<BTreeMap<_, _>>()
     }
 
     /// Adds or replaces an invitation on all nodes.

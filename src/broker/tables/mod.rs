@@ -22,13 +22,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_access::bans::{BanTarget, Bans};
+use rumormq_access::team::{OperatorsAndAuditLog, TeamEntry};
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
 use serde::Serialize;
 
-use crate::access::bans::{BanTarget, Bans};
 use crate::broker::context::BrokerContext;
-use crate::machine::clock;
-use crate::team::{OperatorsAndAuditLog, TeamEntry};
 pub use backup::{BackupKeyKind, UserOrBanRestoreError};
 pub use bans::BansFull;
 pub(super) use catalog::AccessRowKind;

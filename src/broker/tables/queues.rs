@@ -10,7 +10,6 @@ use parking_lot::RwLock;
 use super::ClusterTables;
 use super::catalog::ClusterTableRow;
 use crate::broker::settings::{QueueConfig, QueueFilterAndLimits};
-use crate::thin::CollectBTree;
 
 /// The prefix of the keys of queues.
 pub(super) const QUEUE_KEY_PREFIX: &str = "queue/";
@@ -42,7 +41,7 @@ impl ClusterTables {
         let KnownQueues { declared, remembered } = &self.queues;
         let (remembered, declared) = (remembered.read().clone(), declared.read().clone());
         let all = remembered.into_iter().map(|(name, terms)| (name, (terms, false)));
-        all.chain(declared.into_iter().map(|(name, terms)| (name, (terms, true)))).collect_map()
+        all.chain(declared.into_iter().map(|(name, terms)| (name, (terms, true)))).collect::<BTreeMap<_, _>>()
     }
 
     pub(in crate::broker) fn replace_queues(&self, queues: &[QueueConfig]) {

@@ -11,12 +11,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
 use super::ClusterTables;
 use super::catalog::{ClusterTableRow, Imported};
-use crate::machine::clock;
 
 /// The prefix of the keys of revisions.
 pub(super) const CONFIG_REVISION_KEY_PREFIX: &str = "config/";

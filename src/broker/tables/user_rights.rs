@@ -10,12 +10,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock};
+use rumormq_access::Roles;
+use rumormq_access::acl::{deny_only_role_name, is_role_name};
 
 use super::catalog::{ClusterTableRow, Imported};
 use super::users::{SavedUser, USER_KEY_PREFIX};
 use super::{ClusterTables, UserRefused};
-use crate::access::Roles;
-use crate::access::acl::{deny_only_role_name, is_role_name};
 use serde::{Deserialize, Serialize};
 
 pub(super) const USER_RIGHTS_KEY_PREFIX: &str = "rights/";

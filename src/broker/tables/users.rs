@@ -3,13 +3,13 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use rumormq_access::RuntimeAddedUsers;
+use rumormq_access::password::file::{PasswordLineError, UserVerifiers};
 use serde::{Deserialize, Serialize};
 
 use super::ClusterTables;
 use super::catalog::{ClusterTableRow, Imported};
 use super::user_rights::{UserEdit, UserEditError};
-use crate::access::RuntimeAddedUsers;
-use crate::access::password::file::{PasswordLineError, UserVerifiers};
 
 pub(super) const USER_KEY_PREFIX: &str = "user/";
 

@@ -3,18 +3,17 @@
 
 use std::process::Command;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
+use rumormq_access::acl::Acl;
+use rumormq_access::{AccessConfig, AccessControl};
 use rumormq_gossip::{
     Delta, Frontier, Incarnation, IncarnationId, LaneLimits, NodeName, Outcome, ReplicatedSet, SetId,
 };
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_router::Router;
+use rumormq_rules::RuleConfig;
 
-use base64::prelude::{BASE64_STANDARD, Engine};
-
-use crate::access::acl::Acl;
-use crate::access::{AccessConfig, AccessControl};
 use crate::broker::{Extras, Limits, UserEdit};
-use crate::router::Router;
-use crate::rules::RuleConfig;
-use crate::topic::TopicFilter;
 
 use super::*;
 

@@ -3,9 +3,10 @@
 use std::pin::pin;
 use std::task::{Context, Waker};
 
+use rumormq_mqtt::message::Message;
+
 use crate::broker::publish::Published;
 use crate::broker::settings::Extras;
-use crate::message::Message;
 
 use super::*;
 

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
-
-use crate::message::{DeliveryTokenOrigin, SharedDeliveryOutcome};
+use rumormq_mqtt::message::{DeliveryTokenOrigin, SharedDeliveryOutcome};
 
 /// Another node, with the outcomes that it was told.
 pub struct OtherNode {

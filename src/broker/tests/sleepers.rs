@@ -2,10 +2,11 @@
 
 use std::task::{Context, Waker};
 
+use rumormq_storage::backlog::BacklogBudget;
+use rumormq_storage::store::StoreTable;
+
 use super::unsaved::{collect, release};
-use crate::backlog::BacklogBudget;
 use crate::broker::endings::Kick;
-use crate::store::StoreTable;
 
 use super::*;
 
@@ -136,7 +137,7 @@ fn short_queues_share_blocks_and_keep_their_order() {
         let image = client.lock().session.image();
         assert!(image.runs.len() <= 1);
         let messages = image
-            .with_runs_inlined(blocks, crate::machine::clock::InstantWallConverter::read())
+            .with_runs_inlined(blocks, rumormq_machine::clock::InstantWallConverter::read())
             .expect("all are here")
             .messages;
         let commands = messages.values().map(|it| (it.message.topic(), it.message.payload()[0]));

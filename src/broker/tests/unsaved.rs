@@ -1,9 +1,10 @@
 //! QoS 1 messages leave before they are saved, and their publishers wait for the subscriber or for the disk.
 
+use rumormq_custody::id_reserve::PACKET_IDS_RESERVED_PER_SAVE;
+use rumormq_storage::store::StoreTable;
+
 use super::*;
 use crate::broker::persistence::CollectedSaveBatch;
-use crate::custody::id_reserve::PACKET_IDS_RESERVED_PER_SAVE;
-use crate::store::StoreTable;
 
 /// Returns a broker with a disk, a subscriber with a persistent session, and a publisher.
 fn stand() -> (Arc<Broker>, ClientConnection, ClientConnection) {

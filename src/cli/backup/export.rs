@@ -7,20 +7,20 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::PathBuf;
 
 use clap::Args;
+use rumormq::admin::next_page;
+use rumormq::admin::view::HistoriesView;
+use rumormq::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
+use rumormq::broker::BackupKeyKind;
+use rumormq::cluster::shared::BacklogKey;
+use rumormq_machine::clock;
 
 use super::file::{BACKUP_VERSION_BASE, BACKUP_VERSION_WITH_HISTORIES, BACKUP_VERSION_WITH_REVOCATIONS};
 use super::file::{BackupEntryCounts, BackupNodeCoverage, BackupWriter};
 use super::sessions::BackupSessionWriter;
 use super::source::{BackupSourceNode, cluster};
-use crate::admin::next_page;
-use crate::admin::view::HistoriesView;
-use crate::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
-use crate::broker::BackupKeyKind;
 use crate::cli::client::{NodeApiEndpoint, RequestNodeScope, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, print_to_stderr};
-use crate::cluster::shared::BacklogKey;
-use crate::machine::clock;
 
 /// Arguments of `rumormq export`.
 #[derive(Debug, Args)]

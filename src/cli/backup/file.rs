@@ -15,12 +15,11 @@ use std::fmt;
 use std::io::{self, Read, Write};
 
 use ring::digest;
+use rumormq::admin::view::BackupPage;
+use rumormq::broker::BackupKeyKind;
+use rumormq_machine::text_file::{TextFileKind, TextLines};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-
-use crate::admin::view::BackupPage;
-use crate::broker::BackupKeyKind;
-use crate::text_file::{TextFileKind, TextLines};
 
 /// The version of the format that is written without histories.
 pub const BACKUP_VERSION_BASE: u32 = 2;

@@ -6,11 +6,11 @@ use std::os::fd::AsFd;
 use std::path::PathBuf;
 
 use clap::Args;
+use rumormq::admin::view::{ImportedView, RestoredView};
 
 use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use super::file::{BackupEntryCounts, BackupReader, BackupSummary};
 use super::removed_users::BackedUpUsers;
-use crate::admin::view::{ImportedView, RestoredView};
 use crate::cli::client::{NodeApiEndpoint, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, print_to_stderr};

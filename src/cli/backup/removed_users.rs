@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::admin::view::{AccessBackup, UserChange, UserChanges, UserDetailsPage};
-use crate::broker::UserEdit;
+use rumormq::admin::view::{AccessBackup, UserChange, UserChanges, UserDetailsPage};
+use rumormq::broker::UserEdit;
+
 use crate::cli::client::{ApiClient, NodeApiEndpoint, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::{print, print_to_stderr};

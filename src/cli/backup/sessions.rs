@@ -4,10 +4,11 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
+use rumormq::admin::view::{BackupList, BackupPage};
+use rumormq::admin::{PageCursor, next_page};
+
 use super::BACKUP_PAGE_EXTRA_TIMEOUT;
 use super::source::BackupSourceNode;
-use crate::admin::view::{BackupList, BackupPage};
-use crate::admin::{PageCursor, next_page};
 use crate::cli::client::{NodeApiEndpoint, parse_api_response};
 use crate::cli::failure::CommandFailure;
 

@@ -1,7 +1,8 @@
 //! Asks a member for the pages of its backup, through the node that the command was given.
 
+use rumormq::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView};
+
 use super::BACKUP_PAGE_EXTRA_TIMEOUT;
-use crate::admin::view::{BackupList, BackupPage, BackupRequest, ClusterView};
 use crate::cli::client::{NodeApiEndpoint, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 

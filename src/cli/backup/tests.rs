@@ -1,7 +1,8 @@
 use std::io::{self, Read};
 
+use rumormq::admin::view::{AccessBackup, BackupPage, Encoded, RetainedBackup, SessionBackup};
+
 use super::file::{BackupEntryCounts, BackupNodeCoverage, BackupReader, BackupSummary, BackupWriter};
-use crate::admin::view::{AccessBackup, BackupPage, Encoded, RetainedBackup, SessionBackup};
 
 /// A backup with the pages of [`written`], as it is stored. Later versions must accept its checksum.
 const STORED: &str = r#"{"rumormq_backup":2,"exported_ms":7}

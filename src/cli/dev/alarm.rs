@@ -7,13 +7,13 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Instant;
 
+use rumormq_machine::spawn_in;
+use rumormq_mqtt::codec::packet::PacketId;
 use tokio::task::JoinSet;
 
 use super::ports::DevClusterPorts;
 use super::report;
 use super::traffic::{connect, encode_publish, receive, reconnect_forever};
-use crate::codec::packet::PacketId;
-use crate::machine::spawn_in;
 
 /// The log lines before an alarm: enough to fill `radio` while the alarm overtakes them.
 const LOG_LINES: u16 = 400;

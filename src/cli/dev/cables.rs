@@ -12,6 +12,9 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 use parking_lot::RwLock;
+use rumormq::emulation::NetworkProfile;
+use rumormq_machine::socket::OpenTcpSocket;
+use rumormq_machine::{spawn_blocking, spawn_in};
 use socket2::SockRef;
 use tokio::io::AsyncReadExt;
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
@@ -22,9 +25,6 @@ use super::lines::{WanDatagrams, WanLinkQuality};
 use super::network::{CableDatagram, EmulatedNetwork, StreamDirection};
 use super::owner;
 use super::shape::CableLayout;
-use crate::emulation::NetworkProfile;
-use crate::machine::socket::OpenTcpSocket;
-use crate::machine::{spawn_blocking, spawn_in};
 
 /// How often to look for a port that is free for both TCP and UDP.
 const FREE_PORT_ATTEMPTS_MAX: usize = 100;

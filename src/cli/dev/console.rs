@@ -2,10 +2,9 @@
 
 use std::io::{self, IsTerminal};
 
+use rumormq::emulation::NetworkProfile;
+use rumormq_machine::text_file::{TextFileKind, TextLines};
 use tokio::sync::mpsc;
-
-use crate::emulation::NetworkProfile;
-use crate::text_file::{TextFileKind, TextLines};
 
 /// The help text for these commands.
 pub(super) const DEV_CONSOLE_HELP: &str = "cut N disconnects node N from all others, cut N M disconnects two nodes from each other; lose PERCENT drops packets; network NAME changes the network; heal repairs all links; \

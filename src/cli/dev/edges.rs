@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
+use rumormq::admin::view::{AddedEdgeView, EdgeRequest};
+
 use super::ports::DevClusterPorts;
-use crate::admin::view::{AddedEdgeView, EdgeRequest};
 use crate::cli::client::{NodeApiEndpoint, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::edges::EDGES_API_PATH;

@@ -18,6 +18,8 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use rumormq::emulation::NetworkProfile;
+use rumormq_machine::spawn_blocking;
 use tokio::sync::mpsc;
 
 use self::alarm::AlarmDemo;
@@ -30,8 +32,6 @@ use self::processes::{NodeLayout, NodeProcesses};
 use self::shape::CableLayout;
 use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
-use crate::emulation::NetworkProfile;
-use crate::machine::spawn_blocking;
 
 /// Arguments of `rumormq dev`.
 #[derive(Debug, Args)]

@@ -8,13 +8,12 @@ use std::io;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rumormq::emulation::{
+    EmulatorOutput, EndId, NetworkEmulator, NetworkProfile, NodePair, STREAM_UNREAD_BYTES_MAX, StreamEvent,
+};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{Notify, Semaphore, mpsc, watch};
 use tokio::time::{Instant, timeout_at};
-
-use crate::emulation::{
-    EmulatorOutput, EndId, NetworkEmulator, NetworkProfile, NodePair, STREAM_UNREAD_BYTES_MAX, StreamEvent,
-};
 
 /// The network that all cables belong to.
 pub(super) struct EmulatedNetwork {

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::machine::socket::OpenTcpSocket;
+use rumormq_machine::socket::OpenTcpSocket;
 
 /// Returns whether a process has the socket open.
 pub(super) fn process_has_socket(process: u32, socket: &OpenTcpSocket) -> bool {

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
+use rumormq_machine::{spawn, spawn_in};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, ChildStderr, ChildStdout, Command};
@@ -21,7 +22,6 @@ use super::ports::DevClusterPorts;
 use super::shape::CableLayout;
 use super::{CONFIG_FILE, print, print_prefixed_line};
 use crate::cli::failure::CommandFailure;
-use crate::machine::{spawn, spawn_in};
 
 /// Longest time in which no further node becomes ready. A node waits at most `join_grace` for peers that do not answer.
 const NODE_START_TIMEOUT: Duration = Duration::from_secs(60);

@@ -5,21 +5,21 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use rumormq::emulation::NetworkProfile;
+use rumormq::net::packet_stream::PacketStream;
+use rumormq_machine::spawn_in;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{
+    Ack, Connect, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, RetainHandling,
+    Subscribe, SubscriptionOptions,
+};
+use rumormq_mqtt::topic::Topic;
 use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::network::EmulatedNetwork;
 use super::ports::DevClusterPorts;
-use crate::codec;
-use crate::codec::packet::{
-    Ack, Connect, Packet, PacketId, Properties, ProtocolVersion, Publish, QoS, ReasonCode, RetainHandling,
-    Subscribe, SubscriptionOptions,
-};
-use crate::emulation::NetworkProfile;
-use crate::machine::spawn_in;
-use crate::net::packet_stream::PacketStream;
-use crate::topic::Topic;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V311;
 const DEMO_SENSOR_ROOMS: [&str; 4] = ["barn", "dairy", "greenhouse", "silo"];
@@ -189,10 +189,10 @@ mod tests {
     use std::path::Path;
 
     use regex_lite::Regex;
+    use rumormq_mqtt::topic::TopicFilter;
+    use rumormq_rules::{TrialMessage, Value};
 
     use super::*;
-    use crate::rules::{TrialMessage, Value};
-    use crate::topic::TopicFilter;
 
     /// The files whose examples a newcomer tries beside `dev --traffic`.
     const PAGES: [&str; 9] = [

@@ -13,11 +13,11 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
+use rumormq_machine::text_file::{self, TextFileKind};
 
 use super::backup::ImportBackupArgs;
 use super::failure::CommandFailure;
 use super::remote::ask::print;
-use crate::text_file::{self, TextFileKind};
 #[cfg(any(test, fuzzing))]
 pub(crate) use mosquitto::fuzz as fuzz_mosquitto;
 use rules::EmqxSecurityProfile;
@@ -266,7 +266,7 @@ fn write_new(path: &Path, text: &str) -> io::Result<()> {
 pub(crate) fn fuzz(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
     if let Ok(translation) = rules::translate_emqx_acl(text, None) {
-        crate::access::acl::Acl::parse(&translation.acl).expect("an ACL file");
+        rumormq_access::acl::Acl::parse(&translation.acl).expect("an ACL file");
     }
     let _ = users::read_csv(text, |_| Ok(()));
     let _ = users::read_json(text, |_| Ok(()));

@@ -11,12 +11,13 @@ mod tests;
 
 use std::fmt::Write;
 
+use rumormq_access::acl::is_valid_acl_file_filter;
+use rumormq_access::emqx_topic::EmqxTopic;
+use rumormq_access::pattern::has_name_placeholders;
+use rumormq_access::rule_filter::AccessRuleFilter;
+use rumormq_mqtt::topic::TopicFilter;
+
 use super::terms::{ErlangTermError, parse_erlang_terms};
-use crate::access::acl::is_valid_acl_file_filter;
-use crate::access::emqx_topic::EmqxTopic;
-use crate::access::pattern::has_name_placeholders;
-use crate::access::rule_filter::AccessRuleFilter;
-use crate::topic::TopicFilter;
 use emqx::{ClientSelector, EmqxAccess, EmqxClientCondition, EmqxRule};
 use notes::{AclImportDifference, AclImportNotes};
 

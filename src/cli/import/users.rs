@@ -4,16 +4,15 @@ use std::fmt;
 use std::num::NonZeroU32;
 use std::str::FromStr;
 
+use rumormq_access::password::PasswordVerifier;
+use rumormq_access::password::file::check_name;
+use rumormq_access::password::hash::{PasswordHash, Sha};
+use rumormq_machine::text_file::TextFileKind;
 use serde::Deserializer as _;
 use serde::de::{Error as _, SeqAccess, Visitor};
 use serde_json::Value;
 use serde_json::value::RawValue;
 use zeroize::Zeroizing;
-
-use crate::access::password::PasswordVerifier;
-use crate::access::password::file::check_name;
-use crate::access::password::hash::{PasswordHash, Sha};
-use crate::text_file::TextFileKind;
 
 /// Most bytes of one user in a file.
 const USER_RECORD_BYTES_MAX: usize = 1 << 20;

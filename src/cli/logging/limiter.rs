@@ -126,7 +126,7 @@ impl<S: Subscriber> Layer<S> for LogRateLimiter {
     fn event_enabled(&self, event: &Event<'_>, _: Context<'_, S>) -> bool {
         let metadata = event.metadata();
         *metadata.level() > Level::INFO
-            || metadata.target() == crate::node::AUDIT_LOG_TARGET
+            || metadata.target() == rumormq::node::AUDIT_LOG_TARGET
             || self.handle_event(event, Instant::now())
     }
 }

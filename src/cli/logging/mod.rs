@@ -3,12 +3,12 @@
 //! A thread of its own does that. If whatever reads stderr stands still, lines are lost, and the node goes on.
 
 mod limiter;
+mod targets;
 
 use std::convert::Infallible;
 use std::io;
 use std::time::Instant;
 
-use tracing::level_filters::LevelFilter;
 use tracing_appender::non_blocking::{ErrorCounter, NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
@@ -16,8 +16,9 @@ use tracing_subscriber::reload::{self, Handle};
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{Layer, Registry};
 
-use crate::config::{LogFilter, LogFormat};
 use limiter::{LogRateLimiter, SuppressedLogLines};
+use rumormq::config::{LogFilter, LogFormat};
+use targets::targets;
 
 /// Most lines that wait to be written.
 const QUEUED_LOG_LINES_MAX: usize = 10_000;
@@ -85,12 +86,4 @@ pub(super) fn init(filter: &LogFilter, format: LogFormat) -> ProcessLog {
     // This fails if another subscriber is installed, which is then used.
     let _ = tracing_subscriber::registry().with(targets).with(limiter.clone()).with(lines).try_init();
     ProcessLog { filter: handle, limiter, lost, _writer: guard }
-}
-
-/// Returns the targets of a filter. Libraries only log warnings and errors, unless the filter names them.
-fn targets(filter: &LogFilter) -> Targets {
-    Targets::new()
-        .with_target("rumormq", filter.level)
-        .with_default(filter.level.min(LevelFilter::WARN))
-        .with_targets(filter.modules.iter().cloned())
 }

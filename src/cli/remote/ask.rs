@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use clap::Args;
+use rumormq::admin::view::NodeOverview;
+use rumormq::admin::view::SitesView;
+use rumormq::admin::view::{ClusterState, ConvergenceView, Finding, OverviewView};
+use rumormq::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
 
 use super::backlogs::{BACKLOGS_API_PATH, losses};
 use super::{sites, topology};
-use crate::admin::view::NodeOverview;
-use crate::admin::view::SitesView;
-use crate::admin::view::{ClusterState, ConvergenceView, Finding, OverviewView};
-use crate::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
 use crate::cli::client::{ApiClient, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::escape_controls_on_terminal;

@@ -2,10 +2,10 @@
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
+use rumormq::admin::MAX_LIMIT;
+use rumormq::admin::view::{AuditEntry, AuditKind, AuditPage, Missing};
 
 use super::ask::{print, print_to_stderr};
-use crate::admin::MAX_LIMIT;
-use crate::admin::view::{AuditEntry, AuditKind, AuditPage, Missing};
 use crate::cli::client::{ApiClient, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::moment::{format_utc_from_millis, moment};

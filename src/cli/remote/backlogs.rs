@@ -3,10 +3,10 @@
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use rumormq::admin::view::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind};
 
 use super::ask::print;
 use super::slow::format_duration_ms;
-use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind};
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;

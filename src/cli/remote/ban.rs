@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use clap::Args;
+use rumormq::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
+use rumormq_machine::clock;
+use rumormq_machine::unit::duration;
 
-use crate::admin::view::{BanRequest, BanView, BansPage, UnbannedView};
 use crate::cli::client::{ApiClient, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
-use crate::machine::clock;
-use crate::unit::duration;
 
 /// The clients that a ban is for.
 #[derive(Debug, Args)]

@@ -5,19 +5,19 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
+use rumormq::admin::view::{
+    AppliedView, ApplyRequest, ComparedRevisionView, ConfigView, Missing, RevisionView,
+};
+use rumormq::config::CommonConfig;
+use rumormq_machine::clock;
+use rumormq_machine::text_file::{self, TextFileKind};
 
 use super::ask::{print, print_to_stderr};
 use super::revisions::REVISIONS_API_PATH;
 use super::slow::format_duration_ms;
-use crate::admin::view::{
-    AppliedView, ApplyRequest, ComparedRevisionView, ConfigView, Missing, RevisionView,
-};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::printable;
-use crate::config::CommonConfig;
-use crate::machine::clock;
-use crate::text_file::{self, TextFileKind};
 
 const CONFIG_API_PATH: &str = "/api/v1/config";
 

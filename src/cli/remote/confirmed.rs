@@ -1,9 +1,9 @@
 //! Reports a change of users or bans, with the nodes that do not have it yet.
 
+use rumormq::admin::view::{Confirmed, Missing};
 use serde::de::DeserializeOwned;
 
 use super::ask::{print, print_to_stderr};
-use crate::admin::view::{Confirmed, Missing};
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 

@@ -4,18 +4,18 @@ use std::path::PathBuf;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use clap::{Args, Subcommand};
+use rumormq::admin::view::{
+    AddedEdgeView, Confirmed, EdgeRequest, EdgeState, EdgeView, EdgesView, RevokedEdgeView,
+};
+use rumormq_machine::clock;
+use rumormq_machine::pki::files;
 
 use super::ask::{print, print_to_stderr};
 use super::lists::print_unresponsive_nodes;
 use super::slow::format_duration_ms;
-use crate::admin::view::{
-    AddedEdgeView, Confirmed, EdgeRequest, EdgeState, EdgeView, EdgesView, RevokedEdgeView,
-};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
-use crate::machine::clock;
-use crate::pki::files;
 
 pub(in crate::cli) const EDGES_API_PATH: &str = "/api/v1/edges";
 

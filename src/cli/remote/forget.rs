@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use clap::Args;
+use rumormq::admin::ForgetRefused;
+use rumormq::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, OverviewView, SitesView};
 
 use super::ask::print;
 use super::sites::SITES_API_PATH;
-use crate::admin::ForgetRefused;
-use crate::admin::view::{ClusterView, ForgetRequest, ForgottenView, MemberState, OverviewView, SitesView};
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 

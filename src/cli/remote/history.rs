@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::io::{self, BufWriter, Write};
 
 use clap::Args;
+use rumormq::admin::MAX_LIMIT;
+use rumormq::admin::view::{GapView, PurgedHistoryView};
+use rumormq::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
 
 use super::ask::{print, print_to_stderr};
-use crate::admin::MAX_LIMIT;
-use crate::admin::view::{GapView, PurgedHistoryView};
-use crate::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded};
 use crate::cli::failure::CommandFailure;
 use crate::cli::moment::{format_utc_from_micros, format_utc_from_millis, moment};

@@ -3,20 +3,20 @@
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
+use rumormq::admin::view::{
+    Confirmed, InvitationList, InvitationState, InvitationTerms, InvitationsView, Missing, NewInvitationView,
+    RevokedInvitationView, RotateCookieRequest, RotatedCookieView,
+};
+use rumormq::config::HostPort;
+use rumormq_machine::clock;
+use rumormq_machine::unit::Unit;
 
 use super::ask::{print, print_to_stderr};
 use super::ban::parse_ban_duration;
 use super::slow::format_duration_ms;
-use crate::admin::view::{
-    Confirmed, InvitationList, InvitationState, InvitationTerms, InvitationsView, Missing, NewInvitationView,
-    RevokedInvitationView, RotateCookieRequest, RotatedCookieView,
-};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
-use crate::config::HostPort;
-use crate::machine::clock;
-use crate::unit::Unit;
 
 const INVITATIONS_API_PATH: &str = "/api/v1/invitations";
 /// The longest time for all steps to a new cookie.

@@ -1,10 +1,10 @@
 //! `rumormq kick`: disconnects a client.
 
 use clap::Args;
+use rumormq::admin::view::KickedView;
 
 use super::ask::print;
 use super::lists::print_unresponsive_nodes;
-use crate::admin::view::KickedView;
 use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response, percent_encoded};
 use crate::cli::failure::CommandFailure;
 

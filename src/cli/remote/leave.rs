@@ -4,13 +4,13 @@ use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use rumormq::admin::view::{EventsView, LeavingView};
+use rumormq::admin::{DrainStage, DrainView, LeaveRequest};
+use rumormq::cluster::observe::estimate_seconds_left;
 
 use super::ask::{print, print_to_stderr};
-use crate::admin::view::{EventsView, LeavingView};
-use crate::admin::{DrainStage, DrainView, LeaveRequest};
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cluster::observe::estimate_seconds_left;
 
 /// Arguments of `rumormq leave`.
 #[derive(Debug, Args)]

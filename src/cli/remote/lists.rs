@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
+use rumormq::admin::ListPage;
+use rumormq::admin::view::{
+    ClientView, ClientsPage, ConsumersView, MatchView, Missing, RouteView, RoutesPage, SubscriptionView,
+    SubscriptionsPage,
+};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::ask::{print, print_to_stderr};
-use crate::admin::ListPage;
-use crate::admin::view::{
-    ClientView, ClientsPage, ConsumersView, MatchView, Missing, RouteView, RoutesPage, SubscriptionView,
-    SubscriptionsPage,
-};
 use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
@@ -228,12 +228,12 @@ mod tests {
     use std::io::{BufRead, BufReader, Write};
     use std::net::TcpListener;
 
+    use rumormq::config::Config;
+    use rumormq::node::Node;
     use serde_json::{Value, json};
 
     use super::*;
     use crate::cli::client::NodeApiEndpoint;
-    use crate::config::Config;
-    use crate::node::Node;
 
     #[test]
     fn all_pages_are_fetched_and_joined() {

@@ -2,19 +2,19 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
-
-use super::ask::{print, print_to_stderr};
-use super::slow::format_duration_ms;
-use crate::admin::view::{
+use rumormq::admin::view::{
     AddedOperatorView, Confirmed, LoginView, OperatorRequest, OperatorsView, PasswordRequest,
     RemovedOperatorView, Role,
 };
+use rumormq_access::team;
+use rumormq_machine::clock;
+
+use super::ask::{print, print_to_stderr};
+use super::slow::format_duration_ms;
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::passwd::{ask_password, verifiers_of};
 use crate::cli::table::{TextTable, terminal_width};
-use crate::machine::clock;
-use crate::team;
 
 const OPERATORS_API_PATH: &str = "/api/v1/operators";
 

@@ -1,14 +1,14 @@
 //! `rumormq queues`: lists the queues, and deals with their jobs and dead letters.
 
 use clap::Args;
+use rumormq::admin::view::{
+    PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
+};
 
 use super::ask::{print, print_to_stderr};
 use super::backlogs::format_byte_size;
 use super::lists::print_unresponsive_nodes;
 use super::slow::format_duration_ms;
-use crate::admin::view::{
-    PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
-};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use clap::Args;
+use rumormq::admin::view::ReloadedView;
 
 use super::ask::print;
-use crate::admin::view::ReloadedView;
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 

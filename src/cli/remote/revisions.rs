@@ -1,10 +1,10 @@
 //! `rumormq revisions` and `rumormq rollback`: list, compare and restore the earlier texts of the cluster's configuration.
 
 use clap::Args;
+use rumormq::admin::view::{ComparedRevisionView, RevisionsView, RollbackRequest};
 
 use super::ask::{print, print_to_stderr};
 use super::configuration::{ConfigChangeFlags, author_of, print_difference};
-use crate::admin::view::{ComparedRevisionView, RevisionsView, RollbackRequest};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::moment::format_utc_from_millis;

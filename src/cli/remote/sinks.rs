@@ -1,17 +1,17 @@
 //! `rumormq sinks`: lists the sinks and the rules, and deals with dead letters.
 
 use clap::Args;
+use rumormq::admin::view::{RuleView, SinkActedView, SinkAction, SinkRequest, SinkView, SinksView};
+use rumormq_machine::clock;
 
 use super::ask::{print, print_to_stderr};
 use super::lists::print_unresponsive_nodes;
 use super::slow::format_duration_ms;
-use crate::admin::view::{RuleView, SinkActedView, SinkAction, SinkRequest, SinkView, SinksView};
 use crate::cli::client::{
     ApiClient, RequestNodeScope, parse_api_response, percent_encoded, serialize_api_response,
 };
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, printable, terminal_width};
-use crate::machine::clock;
 
 const SINKS_API_PATH: &str = "/api/v1/sinks";
 

@@ -1,11 +1,11 @@
 //! `rumormq sites`: lists the other sites, and the WAN links to them.
 
 use clap::Args;
+use rumormq::admin::view::{SiteView, SitesView};
 
 use super::ask::print;
 use super::backlogs::format_byte_size;
 use super::slow::format_duration_ms;
-use crate::admin::view::{SiteView, SitesView};
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};

@@ -3,12 +3,12 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use clap::Args;
+use rumormq::admin::view::{SlowSubscriberView, SlowSubscribersPage};
+use rumormq_machine::unit::duration;
 
-use crate::admin::view::{SlowSubscriberView, SlowSubscribersPage};
 use crate::cli::client::{ApiClient, RequestNodeScope};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::TextTable;
-use crate::unit::duration;
 
 /// Arguments of `rumormq slow`.
 #[derive(Debug, Args)]

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use rumormq::admin::view::{RankingView, TopTopicsView};
+use rumormq_machine::unit::duration;
 
 use super::ask::print;
 use super::lists::print_unresponsive_nodes;
-use crate::admin::view::{RankingView, TopTopicsView};
 use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::{TextTable, terminal_width};
-use crate::unit::duration;
 
 /// Arguments of `rumormq topics`.
 #[derive(Debug, Args)]
@@ -80,8 +80,9 @@ fn table(ranking: &RankingView, seconds: f64, by: TopicOrder) -> TextTable {
 
 #[cfg(test)]
 mod tests {
+    use rumormq::admin::view::TopTopicView;
+
     use super::*;
-    use crate::admin::view::TopTopicView;
 
     #[test]
     fn topics_are_shown_with_their_rate_and_share() {

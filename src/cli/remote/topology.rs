@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::admin::view::{LinkView, MeshView, PathView};
+use rumormq::admin::view::{LinkView, MeshView, PathView};
+
 use crate::cli::table::TextTable;
-use crate::thin::SmallCodeSort;
 
 /// The most links in the table.
 const LINK_TABLE_ROWS_MAX: usize = 60;
@@ -34,9 +34,9 @@ pub(super) fn links(mesh: &MeshView, width: Option<usize>) -> String {
     let trouble = |ends: &[Option<&LinkView>; 2]| {
         ends.iter().flatten().map(|it| it.loss + f64::from(it.silent)).fold(0.0, f64::max)
     };
-    rows.small_code_sort_by(|(_, one), (_, other)| trouble(other).total_cmp(&trouble(one)));
+    rows.sort_by(|(_, one), (_, other)| trouble(other).total_cmp(&trouble(one)));
     rows.truncate(LINK_TABLE_ROWS_MAX);
-    rows.small_code_sort_by_key(|(pair, _)| *pair);
+    rows.sort_by_key(|(pair, _)| *pair);
     let mut table = TextTable::new(&["FROM", "TO", "TRANSPORT", "RTT MS", "LOSS", "LOSS BACK"]);
     for ((from, to), ends) in rows {
         let Some(link) = ends[0].or(ends[1]) else { continue };

@@ -7,15 +7,15 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use rumormq::admin::view::{Happening, Missing, MissingView, TraceRequest, TraceView, TracedView};
+use rumormq_machine::unit::duration;
 
 use super::ask::print_to_stderr;
 use super::lists::print_unresponsive_nodes;
-use crate::admin::view::{Happening, Missing, MissingView, TraceRequest, TraceView, TracedView};
 use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::table::escape_controls_on_terminal;
 use crate::cli::table::printable;
-use crate::unit::duration;
 
 /// Arguments of `rumormq trace`.
 #[derive(Debug, Args)]

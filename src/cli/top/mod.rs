@@ -14,11 +14,11 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use ratatui::DefaultTerminal;
 use ratatui::crossterm::event::{self, Event, KeyCode, KeyEventKind, KeyModifiers};
+use rumormq::admin::view::{OverviewView, StatsView};
 
 use super::client::{NodeApiEndpoint, parse_api_response};
 use super::failure::CommandFailure;
 use super::run::{StopSignals, runtime_with};
-use crate::admin::view::{OverviewView, StatsView};
 use model::{KeyPress, TopScreenModel};
 
 /// Arguments of `rumormq top`.

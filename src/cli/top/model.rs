@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Instant;
 
-use crate::admin::view::{ClusterState, ConvergenceView, MemberState, NodeStats, PeerStats, StatsView};
+use rumormq::admin::view::{ClusterState, ConvergenceView, MemberState, NodeStats, PeerStats, StatsView};
 
 /// Number of rates that are kept for the graph.
 const RATE_GRAPH_SAMPLES_MAX: usize = 200;
@@ -78,7 +78,7 @@ pub(super) struct TopScreenModel {
     pub(super) column: usize,
     /// The last answer.
     pub(super) stats: Option<StatsView>,
-    pub(super) overview: Option<crate::admin::view::OverviewView>,
+    pub(super) overview: Option<rumormq::admin::view::OverviewView>,
     pub(super) outage: Option<Outage>,
     /// Messages that all nodes delivered in a second, the oldest first.
     pub(super) history: VecDeque<u64>,

@@ -1,5 +1,6 @@
 //! Draws the model.
 
+use std::collections::BTreeSet;
 use std::time::Instant;
 
 use ratatui::Frame;
@@ -7,13 +8,12 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Cell, Paragraph, Row, Sparkline, Table};
+use rumormq::admin::view::Finding;
+use rumormq::admin::view::{ClusterState, LinkKind, MemberState};
 
 use super::model::{Pane, TopScreenModel};
-use crate::admin::view::Finding;
-use crate::admin::view::{ClusterState, LinkKind, MemberState};
 use crate::cli::remote::ask::state_name;
 use crate::cli::table::printable;
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 const GOOD: Style = Style::new().fg(Color::Green);
 const DOUBTFUL: Style = Style::new().fg(Color::Yellow);
@@ -145,7 +145,7 @@ fn overview(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
 fn fit_node_names_to_width(names: &[String], width: usize) -> Vec<&str> {
     let whole = || names.iter().map(String::as_str);
     let without_host = || whole().map(|name| name.split_once('@').map_or(name, |(name, _)| name));
-    let distinct = without_host().collect_set().len() == names.len();
+    let distinct = without_host().collect::<BTreeSet<_>>().len() == names.len();
     if distinct && whole().any(|name| name.chars().count() > width) {
         return without_host().collect();
     }
@@ -280,7 +280,7 @@ fn buffers(frame: &mut Frame<'_>, model: &mut TopScreenModel, area: Rect) {
     let stats = model.stats.iter().flat_map(|stats| &stats.nodes);
     let mut pairs: Vec<_> =
         stats.flat_map(|node| node.peers.iter().map(move |peer| (node.node.clone(), peer.clone()))).collect();
-    pairs.small_code_sort_by_key(|(_, peer)| std::cmp::Reverse((peer.unacked_bytes, peer.unacked)));
+    pairs.sort_by_key(|(_, peer)| std::cmp::Reverse((peer.unacked_bytes, peer.unacked)));
     clamp_scroll_position(model, pairs.len(), area);
     let rows = pairs.iter().skip(model.row).map(|(from, peer)| {
         let rates = model.peer_rates(from, &peer.node);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
+use rumormq_machine::{clock, spawn};
 
 use super::dial_host::run_dialed_connection;
 use crate::cluster::Cluster;
@@ -15,7 +16,6 @@ use crate::cluster::network::link::LinkHello;
 use crate::cluster::network::link_state::is_slow;
 use crate::cluster::network::window::{DialTurns, SendClass};
 use crate::cluster::transport::Dial;
-use crate::machine::{clock, spawn};
 
 /// Tries the other addresses of linked members, where that is due. The node that has dialled a link does this, because the other
 /// end lets only that node replace it.

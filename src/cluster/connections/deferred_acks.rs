@@ -5,13 +5,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_custody::StreamRetentionPins;
 use rumormq_gossip::IncarnationId;
 
 use crate::cluster::host::{Receipt, WaitingPublisher};
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::Received;
 use crate::cluster::wire::origin_id_of;
-use crate::custody::StreamRetentionPins;
 
 /// Acknowledges forwarded publishes to one origin once they are safe on this node. Each receipt stands for publishes
 /// that were read together, and its `slot` is the stream position of the first.

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use rumormq_gossip::NodeName;
+use rumormq_machine::{SimulatedFuture, socket, spawn_in};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
@@ -18,7 +19,6 @@ use crate::cluster::network::link_state::{FAST, LinkTransport, UNMEASURED_PATH_R
 use crate::cluster::sites::SiteName;
 use crate::cluster::transport::{Dial, DialPlan, advice_for_failed_connect, advice_for_link_refusal};
 use crate::cluster::wan_link::WanLink;
-use crate::machine::{SimulatedFuture, socket, spawn_in};
 
 /// Longest time for resolving a name.
 const DNS_RESOLVE_TIMEOUT: Duration = Duration::from_secs(5);

@@ -1,10 +1,12 @@
 //! Dials seeds, members to which there is no working link, and members that are missing.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 use rumormq_gossip::probe::NetworkConditions;
+use rumormq_machine::{clock, spawn};
 
 use super::better_network::seek_better_networks;
 use super::dial_host::{dial_host, dial_missing, dial_node};
@@ -16,8 +18,6 @@ use crate::cluster::network::link_state::LinkTransport;
 use crate::cluster::network::window::{DialTurns, SendClass};
 use crate::cluster::transport::{DialPlan, MemberDialTarget};
 use crate::cluster::{Cluster, wakeups};
-use crate::machine::{clock, spawn};
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time between two attempts to find any of the missing members.
 const MISSING_MEMBER_DIAL_EVERY: Duration = Duration::from_secs(10);
@@ -55,9 +55,13 @@ impl DialTimers {
         let mut members = Vec::from_iter(members);
         // On a slow network the first attempt holds the others back, so the links that carry data come first.
         let has_data = |name| context.peers.find(name).is_some_and(|peer| !peer.stream().is_empty());
-        let with_data =
-            members.iter().map(|(name, _)| name).filter(|name| has_data(name)).cloned().collect_set();
-        members.small_code_sort_by_key(|(name, it)| {
+        let with_data = members
+            .iter()
+            .map(|(name, _)| name)
+            .filter(|name| has_data(name))
+            .cloned()
+            .collect::<BTreeSet<_>>();
+        members.sort_by_key(|(name, it)| {
             let (is_heard, has_data) = (it.status.heard, with_data.contains(name));
             (!(is_heard && has_data), transport.dialer().failures(name), !is_heard, !has_data)
         });

@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rumormq_gossip::chitchat::StartError;
+use rumormq_machine::socket::{DatagramSocket, SocketListener};
+use rumormq_machine::spawn;
 
 use super::link;
 use super::membership_links::MembershipLinks;
@@ -18,8 +20,6 @@ use crate::cluster::network::link_state::{
     PROBE_ROUND_TRIP_RESOLUTION, TransportChoice, UNMEASURED_PATH_ROUND_TRIP,
 };
 use crate::cluster::network::quic::QuicEndpoint;
-use crate::machine::socket::{DatagramSocket, SocketListener};
-use crate::machine::spawn;
 
 /// The sockets for other nodes: TCP and UDP on the same port.
 pub struct ClusterSockets {

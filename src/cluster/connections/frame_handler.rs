@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::PublishId;
 
 use super::deferred_acks::DeferredAcks;
 use crate::cluster::Cluster;
@@ -18,7 +19,6 @@ use crate::cluster::wire::forward::{self, ForwardAck, ForwardRecipients, Forward
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::relay::{self, StreamPositionReply, StreamPositionRequest};
 use crate::cluster::wire::{SharedDeliveryReport, kind, origin_id_of};
-use crate::message::PublishId;
 
 /// Handles the frames that one incarnation of a peer sends over one link or relayed path. For each batch of frames,
 /// call `begin`, then `handle_frame` for each, then `finish`.

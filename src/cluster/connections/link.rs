@@ -8,6 +8,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::{clock, spawn_in};
 use tokio::task::JoinSet;
 
 use super::link_reader::{LinkInput, LinkReader};
@@ -22,7 +23,6 @@ use crate::cluster::network::link::{
 use crate::cluster::network::link_state::LinkTransport;
 use crate::cluster::observe::TcpWireMeter;
 use crate::cluster::wan_link::WanLink;
-use crate::machine::{clock, spawn_in};
 
 /// The time limit for a link's handshake, before the network's round trips are added.
 const LINK_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);

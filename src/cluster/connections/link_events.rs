@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{
     Digest, Incarnation, IncarnationId, Message, MessageError, NodeName, Observation, Status,
 };
+use rumormq_machine::clock;
 use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
@@ -22,7 +23,6 @@ use crate::cluster::network::link_state::{FAST, LinkLivenessProof, LinkTransport
 use crate::cluster::observe::TcpWireMeter;
 use crate::cluster::stream::Received;
 use crate::cluster::wire::{kind, origin_id_of};
-use crate::machine::clock;
 
 impl Cluster {
     pub(crate) fn hello(&self) -> LinkHello {

@@ -9,6 +9,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use bytes::BytesMut;
+use rumormq_machine::clock;
 use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
@@ -26,7 +27,6 @@ use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::gossip::RETAINED_SETS;
 use crate::cluster::wire::kind;
-use crate::machine::clock;
 
 /// Time between two checks whether to send an acknowledgement that is held back.
 const DELAYED_ACK_CHECK_EVERY: Duration = Duration::from_millis(5);

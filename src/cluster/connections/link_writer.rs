@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::OptionFuture;
 use rumormq_gossip::probe::NetworkConditions;
+use rumormq_machine::clock;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{sleep, sleep_until, timeout};
 
@@ -29,7 +30,6 @@ use crate::cluster::wan_link::WanLink;
 use crate::cluster::wire::frame;
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
-use crate::machine::clock;
 
 /// On a recently congested network, packet headers and acknowledgements cost more than small frames. So after a write
 /// of fewer bytes than this, the writer collects frames.

@@ -7,11 +7,11 @@ use std::time::Instant;
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{ApplicationLinks, LinkNews};
 use rumormq_gossip::probe::MemberConnection;
+use rumormq_machine::{clock, spawn};
 
 use crate::cluster::Cluster;
 use crate::cluster::membership::Link;
 use crate::cluster::wire::{frame, kind};
-use crate::machine::{clock, spawn};
 
 /// Gives the membership protocol access to the cluster's links and paths. No method waits for the lock of the
 /// replicated sets, which a large merge holds for long.

@@ -1,11 +1,16 @@
 //! Watches the addresses of the machine, and announces and finds nodes by mDNS.
 
+use std::collections::BTreeSet;
 use std::future::pending;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock;
+use rumormq_machine::log_throttle::LogThrottle;
+use rumormq_machine::mdns::{Mdns, MdnsService};
+use rumormq_machine::socket::{self, InterfaceWatch};
 use tokio::sync::watch;
 use tokio::time::{sleep, sleep_until};
 
@@ -13,11 +18,6 @@ use crate::cluster::Cluster;
 use crate::cluster::network::addresses::{
     MDNS_NODE_SERVICE_TYPE, MdnsNodeBeacon, MdnsSearch, listening_at, mqtt_service,
 };
-use crate::log_throttle::LogThrottle;
-use crate::machine::clock;
-use crate::machine::mdns::{Mdns, MdnsService};
-use crate::machine::socket::{self, InterfaceWatch};
-use crate::thin::CollectBTree;
 
 /// How long to wait for further network events before handling them. Replacing one address causes several.
 const NETWORK_EVENT_DEBOUNCE: Duration = Duration::from_millis(200);
@@ -138,7 +138,7 @@ impl LocalNetworkView {
             .into_iter()
             .filter(|it| !it.is_far() && !it.is_reachable() && it.name() != me);
         if self.search.poll_restart(
-            missing.map(|it| it.name().clone()).collect_set(),
+            missing.map(|it| it.name().clone()).collect::<BTreeSet<_>>(),
             mdns.is_browsing(),
             now,
         ) {

@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, Status};
+use rumormq_machine::{clock, spawn};
+use rumormq_storage::store::KnownPeer;
 
 use super::dial_host::dial_site;
 use super::site_status::{BacklogRates, SITE_BACKLOG_MEASURE_EVERY};
@@ -20,9 +22,6 @@ use crate::cluster::sites::{
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{NODE_STATUS_KEY, latest_change_gossip_key, node_name_hash};
 use crate::cluster::{Cluster, wakeups};
-use crate::machine::{clock, spawn};
-use crate::store::KnownPeer;
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// How long a starting node waits to meet the members of its own site before it dials another site.
 const OWN_SITE_WAIT_BEFORE_WAN_DIAL: Duration = Duration::from_secs(1);
@@ -139,9 +138,9 @@ impl Cluster {
         let members = node.replicas().filter(|incarnation_id| !node.is_far(incarnation_id));
         let sees: BTreeMap<_, _> = members
             .filter_map(|incarnation_id| Some((incarnation_id.clone(), seen(incarnation_id)?)))
-            .collect_map();
+            .collect();
         let there = sees.iter().filter(|(_, seen)| seen.is_there()).map(|(incarnation_id, _)| incarnation_id);
-        let near: BTreeSet<_> = there.chain([&me]).cloned().collect_set();
+        let near: BTreeSet<_> = there.chain([&me]).cloned().collect();
         let former = review.me.replace(me.clone()).and_then(|former| review.directory.remove(&former));
         let placement = former.as_ref().map(|entry| entry.placement.clone()).unwrap_or_else(|| {
             let empty = node.heads().into_iter().filter(|(set, head)| {
@@ -188,7 +187,7 @@ impl Cluster {
         let (LastSeenSiteTopology { directory, near, far, .. }, context, me) =
             (&*review, &self.context, self.context.me());
         let routes: BTreeMap<_, _> =
-            far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect_map();
+            far.iter().filter_map(|(it, member)| Some((it.clone(), member.route.clone()?))).collect();
         let longest = context.sites.set_routes(routes);
         let (mut unpushed, mut replaced) = (Vec::new(), BTreeMap::new());
         for wan_link in context.sites.wan_links() {
@@ -213,9 +212,9 @@ impl Cluster {
                     && node.member_state(incarnation_id).is_none()
             };
             let unmet: Vec<_> = directory.keys().filter(is_unmet).cloned().collect();
-            let starts = node.replicas().chain(far.keys()).chain([&me]).collect_set();
+            let starts = node.replicas().chain(far.keys()).chain([&me]).collect::<BTreeSet<_>>();
             let newest: BTreeMap<NodeName, IncarnationId> =
-                starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect_map();
+                starts.into_iter().map(|it| (it.name.clone(), it.clone())).collect();
             let silent =
                 far.iter().filter(|(_, it)| it.seen.is_none()).map(|(it, _)| it.name.clone()).collect();
             context.update_roster(|it| it.handle_silent_sites(&silent));
@@ -358,12 +357,12 @@ impl Cluster {
         }
         let ordered = |(site, nodes): (SiteName, BTreeMap<NodeName, (bool, String)>)| {
             let mut nodes: Vec<_> = nodes.into_iter().collect();
-            nodes.small_code_sort_by_key(|(name, (is_doubtful, _))| {
+            nodes.sort_by_key(|(name, (is_doubtful, _))| {
                 (*is_doubtful, wan_link_candidate_rank(self.context.site().name(), name))
             });
             (site, nodes.into_iter().map(|(_, (_, address))| address).collect())
         };
-        sites.into_iter().map(ordered).collect_map()
+        sites.into_iter().map(ordered).collect::<BTreeMap<_, _>>()
     }
 
     fn dial_sites(self: &Arc<Self>, review: &mut LastSeenSiteTopology, now: Instant) {
@@ -378,9 +377,9 @@ impl Cluster {
             near.iter().filter_map(|holder| directory.get(holder)).flat_map(|entry| entry.wan_links.keys());
         let held = self.context.sites.wan_links().into_iter().map(|wan_link| wan_link.site.clone());
         let lined: BTreeSet<SiteName> =
-            ends.filter_map(|end| Some(far.get(end)?.site.clone())).chain(held).collect_set();
+            ends.filter_map(|end| Some(far.get(end)?.site.clone())).chain(held).collect();
         let reached: BTreeSet<&SiteName> =
-            far.values().filter(|it| it.route.is_some()).map(|it| &it.site).collect_set();
+            far.values().filter(|it| it.route.is_some()).map(|it| &it.site).collect();
         dialers.retain(|site, _| addresses.contains_key(site));
         for (site, addresses) in addresses.iter() {
             let (has_wan_link, own) =

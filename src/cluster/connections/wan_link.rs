@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::NetworkConditions;
+use rumormq_machine::{clock, spawn};
 
 use super::dial_host::change_transport;
 use super::link_watch::TransportSwitchAttempts;
@@ -20,7 +21,6 @@ use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
 use crate::cluster::wan_link::{WAN_LINK_PING_EVERY, WanLink};
 use crate::cluster::wire::origin_id_of;
 use crate::cluster::{Cluster, wakeups};
-use crate::machine::{clock, spawn};
 
 /// A WAN link is closed if nothing arrives for two ping intervals and this many round trips.
 const WAN_SILENCE_TIMEOUT_ROUND_TRIPS: u32 = 8;

@@ -1,12 +1,12 @@
 //! Finds and continues the sessions of nodes that do not answer, and reports what is lost with them.
 
+use rumormq_custody::{DiskStateCompleteness, IncarnationEvidence};
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::clock;
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 
 use super::ClusterContext;
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::host::ReplicatedSession;
-use crate::custody::{DiskStateCompleteness, IncarnationEvidence};
-use crate::machine::clock;
 
 impl ClusterContext {
     /// Reports that it is unknown whether messages which a start has acknowledged since `since_ms` are gone. With `client`,

@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use rumormq_custody::{IncarnationEnd, NodePhase};
 use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 
 use super::ClusterContext;
 use crate::cluster::membership::Standing;
 use crate::cluster::network::link::SUPPORTED_PROTOCOLS;
-use crate::custody::{IncarnationEnd, NodePhase};
-use crate::thin::CollectBTree;
 
 impl ClusterContext {
     /// Returns whether the routes and claims of a member that was dead or unknown may still be on their way.
@@ -41,7 +40,7 @@ impl ClusterContext {
         let answers = || roster.starts_of(name).iter().any(|start| self.answers(start));
         match name == self.name_of_node() {
             true => Some(true),
-            false => roster.all(crate::machine::clock::now()).contains(name).then(answers),
+            false => roster.all(rumormq_machine::clock::now()).contains(name).then(answers),
         }
     }
 
@@ -82,13 +81,13 @@ impl ClusterContext {
         let running =
             roster.current(now).into_iter().filter(|it| roster.standing(it) != Some(Standing::Stopped));
         let live = |name: &NodeName| roster.starts_of(name).into_iter().rfind(|it| roster.is_live(it));
-        running.map(|name| (name.clone(), live(&name))).collect_map()
+        running.map(|name| (name.clone(), live(&name))).collect::<BTreeMap<_, _>>()
     }
 
     /// Returns the members whose last start is known to run the previous release.
     pub fn members_on_previous_release(&self) -> BTreeSet<NodeName> {
         let is_old =
             |it: &&IncarnationId| self.protocol_of(it).is_some_and(|it| it < SUPPORTED_PROTOCOLS.max);
-        self.roster().latest_starts().filter(is_old).map(|it| it.name.clone()).collect_set()
+        self.roster().latest_starts().filter(is_old).map(|it| it.name.clone()).collect::<BTreeSet<_>>()
     }
 }

@@ -15,10 +15,13 @@ use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::{NodePhase, ProcessSuspension};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_router::PeerSet;
+use rumormq_storage::backlog::BlockStore;
 use smallvec::SmallVec;
 
-use crate::backlog::BlockStore;
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
@@ -30,9 +33,6 @@ use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
 use crate::cluster::time::ClusterClock;
 use crate::cluster::wakeups::{AsyncCondvar, ChangeSignal};
 use crate::cluster::wire::node_name_hash;
-use crate::custody::{NodePhase, ProcessSuspension};
-use crate::machine::clock;
-use crate::router::PeerSet;
 pub(super) use sending::MOVING_SESSION_BYTES_MAX;
 use site_routes::SiteRoutes;
 pub use site_routes::{SiteStatus, WanLinkStatus};
@@ -304,7 +304,7 @@ impl ClusterContext {
     }
 
     /// Sets the time after which the node assumes that it was suspended, and stops reading from clients. See
-    /// [`SuspensionDetector::may_read_clients_until`](crate::custody::SuspensionDetector::may_read_clients_until).
+    /// [`SuspensionDetector::may_read_clients_until`](rumormq_custody::SuspensionDetector::may_read_clients_until).
     pub(super) fn set_suspension_deadline(&self, until: Option<Instant>) {
         self.trusted_ms.store(
             until.map_or(u64::MAX, |until| (until - self.created).as_millis() as u64),
@@ -339,7 +339,7 @@ impl ClusterContext {
     }
 
     /// Returns the [awaited](LongWork::awaited) work that is left on this node and each reachable one, in thousands of
-    /// sessions, by node and kind of work. A [`ProgressDeadline`](crate::custody::ProgressDeadline) keeps waiting while that work
+    /// sessions, by node and kind of work. A [`ProgressDeadline`](rumormq_custody::ProgressDeadline) keeps waiting while that work
     /// progresses.
     pub fn session_work_left_by_node(&self) -> impl Iterator<Item = ((NodeName, usize), u64)> {
         let others =

@@ -4,13 +4,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_router::PeerIndex;
 
 use super::ClusterContext;
 use crate::cluster::membership::Peer;
 use crate::cluster::network::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::observe::BottleneckLink;
 use crate::cluster::wire::origin_id_of;
-use crate::router::PeerIndex;
 
 impl ClusterContext {
     /// Returns the origin numbers of this node and all reachable nodes. Such a number stands for an incarnation in
@@ -72,7 +72,7 @@ impl ClusterContext {
     }
 
     /// Returns the number that stands for this node's name, as
-    /// [`PeerGroupMembers::identity`](crate::router::PeerGroupMembers::identity) does for other nodes.
+    /// [`PeerGroupMembers::identity`](rumormq_router::PeerGroupMembers::identity) does for other nodes.
     pub fn identity(&self) -> u64 {
         self.identity
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
 use serde::Serialize;
 
 use super::ClusterContext;
@@ -10,7 +11,6 @@ use crate::cluster::wire::custody::{CUSTODY_MESSAGE_TAG, CustodyMessage};
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
 use crate::cluster::wire::kind;
-use crate::machine::clock;
 
 /// The maximum size in bytes of one piece of a session that is sent to another node.
 const SESSION_PIECE_BYTES_MAX: usize = 256 << 10;

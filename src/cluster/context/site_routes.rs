@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_storage::backlog::BacklogSize;
 
 use super::ClusterContext;
-use crate::backlog::BacklogSize;
 use crate::cluster::network::link_state::LinkQualityGauge;
 use crate::cluster::sites::{SiteName, SitePath};
 use crate::cluster::wan_link::{WanLink, WanLinkCounters};

@@ -6,17 +6,17 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::Message;
+use rumormq_router::PeerSet;
+use rumormq_storage::backlog::Overflow;
+use rumormq_storage::backlog::{CountedPublishIds, LossReason, trace_publish_identity};
 
 use super::inherited::ForwardStreamId;
 use super::loss_alarms::DroppedForwards;
 use super::streams::ForwardStreams;
-use crate::backlog::Overflow;
-use crate::backlog::{CountedPublishIds, LossReason, trace_publish_identity};
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::membership::{Destinations, Peer};
 use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
-use crate::message::Message;
-use crate::router::PeerSet;
 
 /// Most bytes that the fullest buffer drops at once when all buffers together hold too much.
 const FORWARD_DROP_BATCH_BYTES_MAX: usize = 1 << 20;
@@ -147,11 +147,12 @@ impl ForwardStreams {
             self.context.update_roster(|it| (it.has_left(peer.name()), it.handle_stream_end(peer.name())));
         let dropped = self.abandon_buffer(&self.context.me(), peer, (has_left, !is_lost), now);
         if is_lost {
-            let exit =
-                crate::backlog::BacklogRemovalReason::PossibleLoss(crate::backlog::LossReason::Abandoned);
+            let exit = rumormq_storage::backlog::BacklogRemovalReason::PossibleLoss(
+                rumormq_storage::backlog::LossReason::Abandoned,
+            );
             self.context.blocks().note_messages_removed(
                 exit,
-                crate::backlog::BacklogReceiver::Node(peer.name().as_str()),
+                rumormq_storage::backlog::BacklogReceiver::Node(peer.name().as_str()),
                 || dropped,
             );
         }

@@ -5,20 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_mqtt::message::PortableMessage;
+use rumormq_storage::backlog::{
+    BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MessageRun,
+};
 
 use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
-use crate::backlog::{
-    BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MessageRun,
-};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::{ForwardStreamSnapshot, SavedForward, StreamPause};
 use crate::cluster::wire::custody::HeirMessage;
 use crate::cluster::wire::{HEIR_OF_ORIGINS_KEY, origin_id_of, write_origins};
-use crate::machine::clock;
-use crate::message::PortableMessage;
-use crate::thin::CollectBTree;
 
 /// A path with at least this round trip may have little bandwidth, so a batch is repeated only if it is known to be
 /// lost.
@@ -108,7 +107,7 @@ impl ForwardStreams {
             .iter()
             .filter(|(_, it)| !it.log.is_empty())
             .map(|(name, _)| name.origin.clone())
-            .collect_set()
+            .collect::<BTreeSet<_>>()
     }
 
     /// Returns the gossip key and value that list the origins in whose place this node delivers forwarded messages.
@@ -209,7 +208,7 @@ impl ForwardStreams {
             let pause = if stream.log.may_have_urgent(0) { StreamPause::All } else { StreamPause::Ordinary };
             paused.entry(name.to.clone()).and_modify(|it| *it = pause.max(*it)).or_insert(pause);
         }
-        let former = std::mem::replace(&mut *names, paused.keys().cloned().collect_set());
+        let former = std::mem::replace(&mut *names, paused.keys().cloned().collect::<BTreeSet<_>>());
         drop(inherited);
         paused
             .iter()

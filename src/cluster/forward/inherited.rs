@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_storage::backlog::{BacklogEntry, BacklogSize, BlockStore, CountedPublishIds, MessageRun};
 use serde::{Deserialize, Serialize};
 
-use crate::backlog::{BacklogEntry, BacklogSize, BlockStore, CountedPublishIds, MessageRun};
 use crate::cluster::stream::{Forward, ForwardLog, SavedForward};
 
 /// The most forwards in a batch of an inherited stream, unless it is doubled for a slow path. Subscribers have room for
@@ -198,11 +198,11 @@ mod tests {
     use std::sync::Arc;
 
     use rumormq_gossip::Incarnation;
+    use rumormq_mqtt::message::Message;
+    use rumormq_mqtt::topic::Topic;
 
     use super::*;
     use crate::cluster::wire::forward::PublishNumberAndStamp;
-    use crate::message::Message;
-    use crate::topic::Topic;
 
     #[test]
     fn forwards_are_sent_until_accepted_and_kept_until_released() {

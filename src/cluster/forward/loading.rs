@@ -4,17 +4,17 @@
 use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_machine::spawn;
+use rumormq_storage::backlog::{
+    BacklogReceiver, BacklogRemovalReason, BlockStore, ClockSteps, CountedPublishIds, LossReason, MessageRun,
+};
 
 use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
-use crate::backlog::{
-    BacklogReceiver, BacklogRemovalReason, BlockStore, ClockSteps, CountedPublishIds, LossReason, MessageRun,
-};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::Forward;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::machine::spawn;
 
 async fn load_paged_out_forwards(blocks: Arc<BlockStore>, peer: Arc<Peer>, run: MessageRun) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(InstantWallConverter::read());
@@ -65,8 +65,8 @@ impl ForwardStreams {
     }
 
     /// Drops from this node's own streams the forwards in memory that have expired during a downtime.
-    pub fn drop_expired_in(&self, downtime: crate::backlog::LateDowntime) {
-        let now = crate::machine::clock::now();
+    pub fn drop_expired_in(&self, downtime: rumormq_storage::backlog::LateDowntime) {
+        let now = rumormq_machine::clock::now();
         self.context.peers.all().iter().for_each(|peer| peer.stream().drop_expired_in(downtime, now));
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use crate::log_throttle::LogThrottle;
+use rumormq_machine::log_throttle::LogThrottle;
 
 /// The losses that were logged, so that each is logged once, and not too often.
 #[derive(Debug, Default)]

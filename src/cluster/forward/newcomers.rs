@@ -4,16 +4,16 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_custody::{CatchUpStreamSelection, SessionStreamPosition};
 use rumormq_gossip::NodeName;
+use rumormq_machine::{clock, spawn};
+use rumormq_mqtt::topic::SubscriptionFilter;
 
 use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::stream::{MissedPublishScan, grace_period};
 use crate::cluster::wire::origin_id_of;
-use crate::custody::{CatchUpStreamSelection, SessionStreamPosition};
-use crate::machine::{clock, spawn};
-use crate::topic::SubscriptionFilter;
 
 impl ForwardStreams {
     /// Notes that a group has members on another node. If the group appeared while this node was down, it is given the

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use rumormq_custody::SessionStreamPosition;
 use rumormq_gossip::IncarnationId;
 
 use super::streams::ForwardStreams;
 use crate::cluster::membership::Peer;
 use crate::cluster::wire::origin_id_of;
-use crate::custody::SessionStreamPosition;
-use crate::thin::CollectBTree;
 
 impl ForwardStreams {
     /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The
@@ -40,7 +39,11 @@ impl ForwardStreams {
     /// Returns for each origin the position up to which all messages for persistent sessions are acknowledged or
     /// written.
     pub fn acked_or_stored_positions(&self) -> BTreeMap<IncarnationId, SessionStreamPosition> {
-        self.inbound.all().into_iter().map(|(origin, stream)| (origin, stream.lock().settled())).collect_map()
+        self.inbound
+            .all()
+            .into_iter()
+            .map(|(origin, stream)| (origin, stream.lock().settled()))
+            .collect::<BTreeMap<_, _>>()
     }
 
     /// Notes that the sessions' messages up to these stream positions are stored, so that a crash here cannot lose

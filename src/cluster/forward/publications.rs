@@ -4,13 +4,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{PublishId, first_urgent_number, is_urgent_number};
+use rumormq_mqtt::topic::{LiveFilterList, Topic, TopicFilter};
 
 use super::streams::ForwardStreams;
 use crate::cluster::host::RetainedWrite;
 use crate::cluster::wire::forward::PublishNumberAndStamp;
 use crate::cluster::wire::origin_id_of;
-use crate::message::{PublishId, first_urgent_number, is_urgent_number};
-use crate::topic::{LiveFilterList, Topic, TopicFilter};
 
 /// The numbers of this node's publishes.
 #[derive(Debug)]

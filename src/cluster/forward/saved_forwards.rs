@@ -6,15 +6,15 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_storage::backlog::{MessageRun, MessageRunChanges};
 
 use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
-use crate::backlog::{MessageRun, MessageRunChanges};
 use crate::cluster::host::confirm_all;
 use crate::cluster::membership::Peer;
 use crate::cluster::stream::SavedForward;
 use crate::cluster::wire::forward::PublishNumberAndStamp;
-use crate::machine::clock;
 
 /// The position up to which one batch of changes stores each stream to another node.
 #[derive(Default)]

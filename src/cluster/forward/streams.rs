@@ -5,7 +5,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::{Mutex, MutexGuard};
+use rumormq_custody::StreamRetentionPins;
 use rumormq_gossip::NodeName;
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_router::PeerSet;
 
 use super::inherited::{ForwardStreamId, InheritedForwardStream};
 use super::loss_alarms::LossWarningLimiter;
@@ -17,9 +20,6 @@ use crate::cluster::membership::{Destinations, Peer};
 use crate::cluster::stream::InboundStreams;
 use crate::cluster::wakeups::{earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
-use crate::custody::StreamRetentionPins;
-use crate::message::ApplicationMessage;
-use crate::router::PeerSet;
 
 /// Publishes on their way from and to other nodes.
 pub struct ForwardStreams {

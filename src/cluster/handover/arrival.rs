@@ -13,7 +13,6 @@
 //! | `Declining` | tell the holder | `Taking` from the next one | `Asking` once more, if the holder has gone: its keeper answers |
 
 use super::SessionOfferingNode;
-use crate::thin::SmallCodeSort;
 
 /// The state machine with which this node fetches a session that it has claimed.
 #[derive(Debug)]
@@ -128,7 +127,7 @@ impl SessionFetchStateMachine {
                 (SessionFetchState::Choosing, SessionFetchStep::ListHolders)
             }
             (SessionFetchState::Choosing, SessionFetchStepOutcome::Listed(mut holders)) => {
-                holders.small_code_sort_by_key(|holder| holder.claim);
+                holders.sort_by_key(|holder| holder.claim);
                 self.holders = holders;
                 self.fetch_from_newest_holder()
             }

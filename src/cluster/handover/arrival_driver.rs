@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::{clock, spawn};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout, timeout_at};
 
@@ -20,7 +21,6 @@ use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::stream::grace_period;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
-use crate::machine::{clock, spawn};
 
 /// Fetches a session from the node that has it.
 pub(super) async fn run(handovers: Arc<Handovers>, beginning: SessionFetchInput) {

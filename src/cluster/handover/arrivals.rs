@@ -6,13 +6,13 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, Stamp, Written};
+use rumormq_machine::clock;
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
 use super::{HANDOVER_INBOX_MESSAGES_MAX, HandoverTask, Handovers, SessionOfferingNode};
 use crate::cluster::sets::{OwnClaimResult, ROUTES_SET, SESSION_CLAIMS_SET};
 use crate::cluster::wire::handover::SessionOfferMessage;
-use crate::machine::clock;
 
 /// Sessions that are on their way here, by client identifier. No other lock is taken while this one is held.
 #[derive(Default)]

@@ -6,12 +6,12 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, MemberState};
+use rumormq_machine::clock;
 
 use super::Handovers;
 use crate::cluster::context::SESSION_MOVE_EXTRA_TIMEOUT;
 use crate::cluster::fences::FENCE_LIVENESS_CHECK_EVERY;
 use crate::cluster::sets::SESSION_CLAIMS_SET;
-use crate::machine::clock;
 
 /// The end of a wait for another node.
 #[derive(Clone, Copy, Debug)]

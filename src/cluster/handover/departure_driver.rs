@@ -4,7 +4,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::{NodePhase, StreamRetentionPinId};
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
@@ -20,8 +22,6 @@ use crate::cluster::membership::Peer;
 use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::sets::Claim;
 use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
-use crate::custody::{NodePhase, StreamRetentionPinId};
-use crate::machine::clock;
 
 /// The time between two offers of a session that no node takes.
 const SESSION_REOFFER_EVERY: Duration = Duration::from_millis(500);

@@ -7,11 +7,11 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
 
 use super::Handovers;
 use crate::cluster::wakeups::wait_while;
 use crate::cluster::wire::handover::HandoverMessage;
-use crate::machine::clock;
 
 /// How long to wait at most until the other nodes have everything that this node has to send.
 const DRAIN_FLUSH_TIMEOUT: Duration = Duration::from_secs(30);

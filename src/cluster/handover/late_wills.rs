@@ -8,13 +8,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, Stamp};
+use rumormq_machine::clock;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 
 use super::Handovers;
 use crate::cluster::membership::Peer;
 use crate::cluster::sets::{Claim, RetainedWriteOrder};
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
 
 /// The most wills that are remembered. If there are more, the oldest is forgotten.
 const REMEMBERED_WILLS_MAX: usize = 100_000;

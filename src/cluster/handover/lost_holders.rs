@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use rumormq_custody::ReplicaNumber;
 use rumormq_gossip::IncarnationId;
 
 use super::Handovers;
 use super::drain::preferred_node;
 use crate::cluster::host::ReplicatedSession;
-use crate::custody::ReplicaNumber;
 
 /// A callback that returns whether a replica was compared with the state that its node has found on disk after a
 /// restart.

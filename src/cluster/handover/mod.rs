@@ -58,6 +58,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName, Stamp, Winner};
+use rumormq_machine::spawn_in;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
@@ -69,7 +70,6 @@ use crate::cluster::readers::CatchUpReaders;
 use crate::cluster::sets::{Claim, ReplicatedSets};
 use crate::cluster::wakeups::earliest;
 use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
-use crate::machine::spawn_in;
 use arrivals::{SessionFetchInput, SessionFetches};
 pub use drain::{DrainTarget, preferred_node};
 use late_wills::LateWills;

@@ -6,6 +6,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::NodePhase;
+use rumormq_machine::clock;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 
 use super::arrival::SessionFetchFailure;
 use super::arrival_driver::SessionOffer;
@@ -14,9 +17,6 @@ use crate::cluster::host::{ClientSessionAwareness, MergedSessionPart};
 use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::wakeups::{next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::handover::SessionOfferMessage;
-use crate::custody::NodePhase;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
 
 /// The most clients for which an older session on another node is expected individually. Beyond that, one is expected
 /// for all.

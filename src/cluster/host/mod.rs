@@ -12,18 +12,20 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_access::SessionUser;
+use rumormq_custody::SessionCatchUpRange;
 use rumormq_gossip::{Entry, IncarnationId, Stamp};
+use rumormq_machine::FastHasher;
+use rumormq_machine::clock;
+use rumormq_mqtt::message::{
+    ApplicationMessage, DeliveryTokenOrigin, JobLeaseId, PublishId, SharedDeliveryOutcome,
+};
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use tokio::sync::oneshot;
 
-use crate::access::SessionUser;
 use crate::cluster::wire::GroupRebalanceMessage;
 use crate::cluster::wire::forward::ForwardRecipients;
-use crate::custody::SessionCatchUpRange;
-use crate::machine::FastHasher;
-use crate::machine::clock;
-use crate::message::{ApplicationMessage, DeliveryTokenOrigin, JobLeaseId, PublishId, SharedDeliveryOutcome};
-use crate::router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
-use crate::topic::{SubscriptionFilter, TopicFilter};
 pub use readers::{CatchUpHost, CatchUpReply};
 pub use replicas::{ReplicaHost, ReplicatedSession};
 pub(crate) use shared_message::DiskEntryHandle;
@@ -250,7 +252,7 @@ pub trait DepartingSessionHandle: Send + Sync {
     fn page_out_beyond(&self, bytes: usize);
 
     /// Returns the session's encoded snapshot, or `None` if the session has ended or is in use again. `is_far` says
-    /// whether the new owner is in another site. See [`SessionPositions::export`](crate::custody::SessionCatchUpPositions::export).
+    /// whether the new owner is in another site. See [`SessionPositions::export`](rumormq_custody::SessionCatchUpPositions::export).
     fn state(
         &self,
         own: &mut SessionCatchUpRange,

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::custody::{
+use rumormq_custody::{
     CatchUpReplyEffect, CatchUpRequest, CatchUpStreamSelection, FinishedCatchUpRange, StreamReadReply,
     StreamToCurrentOwner,
 };
-use crate::message::Message;
+use rumormq_mqtt::message::Message;
 
 /// A reply with missed messages, and the context that a session needs to apply it.
 pub struct CatchUpReply<'a> {
@@ -20,7 +20,7 @@ pub struct CatchUpReply<'a> {
     pub is_last_source: bool,
 }
 
-/// The [positions](crate::custody::SessionCatchUpPositions) of the sessions on this node.
+/// The [positions](rumormq_custody::SessionCatchUpPositions) of the sessions on this node.
 pub trait CatchUpHost {
     /// Returns the origins for which a session tracks its own stream position, and whether it lacks messages of any of
     /// them. Returns `None` while the session is being handed over, which may still fail.

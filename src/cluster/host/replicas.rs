@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::SessionUser;
+use rumormq_custody::{
+    ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
+};
 use rumormq_gossip::{IncarnationId, Stamp};
 
 use super::MalformedSession;
-use crate::access::SessionUser;
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{
-    ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
-};
 
 /// Describes a client's session that is in a replica on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -142,7 +142,7 @@ pub trait ReplicaHost {
     fn request_save(&self);
 
     /// Drops the wills that another node has published, and closes their connections.
-    fn give_up_wills(&self, news: crate::custody::WillNews<'_>);
+    fn give_up_wills(&self, news: rumormq_custody::WillNews<'_>);
 
     /// Drops the delayed messages up to this number, because another node has taken them. With `only_restored`, the
     /// numbers are those of an earlier incarnation.

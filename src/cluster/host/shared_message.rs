@@ -3,11 +3,12 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{Message, MessageDiskCopySlot, PublishId};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::{BacklogEntry, EncodedDelivery, MessageStub};
+
 use super::{Receipt, WaitingPublisher};
-use crate::backlog::{BacklogEntry, EncodedDelivery, MessageStub};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{Message, MessageDiskCopySlot, PublishId};
-use crate::topic::SubscriptionFilter;
 
 /// A message with the shared subscription that it is for.
 #[derive(Clone, Debug)]

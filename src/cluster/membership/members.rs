@@ -7,8 +7,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::IncarnationEnd;
+use rumormq_custody::KeeperNames;
 use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{IncarnationId, NodeName, Status};
+use rumormq_machine::clock;
 use tokio::sync::mpsc;
 
 use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
@@ -20,9 +23,6 @@ use crate::cluster::wire::{
     RECOVERY_STATUS_RESUMED, REPLICATION_WORK_LEFT_KEYS, WILLS_KEEPER_KEY, read_origins,
 };
 use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
-use crate::custody::IncarnationEnd;
-use crate::custody::KeeperNames;
-use crate::machine::clock;
 
 /// The time within which a process that has crashed is found dead.
 const CRASH_DETECTED_WITHIN: Duration = Duration::from_secs(10);

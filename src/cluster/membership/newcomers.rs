@@ -10,9 +10,9 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
+use rumormq_mqtt::topic::SubscriptionFilter;
 
 use super::peer::{Destinations, Peer};
-use crate::topic::SubscriptionFilter;
 
 /// Tracks the members and groups that appeared while this node was down, so that they get the publishes since its
 /// start. It is `None` once the node has caught up. The locks of peers are taken under this one.

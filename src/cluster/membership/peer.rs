@@ -21,9 +21,13 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_mqtt::message::{
+    ApplicationMessage, DeliveryTokenOrigin, Message, SharedDeliveryOutcome, is_urgent_number,
+};
+use rumormq_storage::backlog::{BacklogSize, LossReason, MessageRun};
 use smallvec::SmallVec;
 
-use crate::backlog::{BacklogSize, LossReason, MessageRun};
 use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::host::{Receipt, confirm_all};
 use crate::cluster::network::link_state::LinkQualityGauge;
@@ -41,10 +45,6 @@ use crate::cluster::wire::forward::{
 use crate::cluster::wire::{
     ReliableFrameReceiver, ReliableFrameSender, SharedDeliveryReportAck, SharedDeliveryReportOutbox, frame,
     kind,
-};
-use crate::machine::clock;
-use crate::message::{
-    ApplicationMessage, DeliveryTokenOrigin, Message, SharedDeliveryOutcome, is_urgent_number,
 };
 pub use link::{Link, RelayedPeers};
 pub use progress::ForwardStallReason;

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::RwLock;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_router::{PeerIndex, PeerSet};
 
 use super::newcomers::NewMembersAndGroups;
 use super::peer::{Destinations, Link, Peer};
@@ -14,7 +15,6 @@ use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::sites::{DEFAULT_SITE, SiteName, WaitFor};
 use crate::cluster::stream::{ForwardBudget, ForwardLimits};
-use crate::router::{PeerIndex, PeerSet};
 
 /// The table of peers. Its locks are only held for look-ups.
 #[derive(Debug)]

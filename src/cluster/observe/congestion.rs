@@ -69,8 +69,9 @@ impl LinkCongestionDetector {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_machine::clock;
+
     use super::*;
-    use crate::machine::clock;
 
     const SECOND: Duration = Duration::from_secs(1);
 

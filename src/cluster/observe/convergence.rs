@@ -14,8 +14,6 @@ use rumormq_gossip::{IncarnationId, NodeName, SetId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::thin::{CollectBTree, SmallCodeSort};
-
 /// The time that a change or a new path may take on a LAN before it is overdue. A slow network gets up to twice as much.
 pub const CONVERGENCE_PATIENCE: Duration = Duration::from_secs(5);
 /// The longest partition that only interrupts a convergence. A thin link may break during a transfer, and
@@ -316,7 +314,11 @@ impl ConvergenceTracker {
     /// Returns the state after the last evidence.
     pub fn convergence(&self, now: Instant) -> Convergence {
         let with = |is_wanted: &dyn Fn(MemberReach) -> bool| {
-            self.members.iter().filter(|it| is_wanted(*it.1)).map(|(name, _)| name.clone()).collect_set()
+            self.members
+                .iter()
+                .filter(|it| is_wanted(*it.1))
+                .map(|(name, _)| name.clone())
+                .collect::<BTreeSet<_>>()
         };
         let lacks_path = |reach| match reach {
             MemberReach::Unreachable { silent_since: Some(since) } => now >= since + CONVERGENCE_PATIENCE,
@@ -326,7 +328,7 @@ impl ConvergenceTracker {
             let age = now.saturating_duration_since(changes.overdue?.since);
             Some(OverdueLag { lane: lane.clone(), missing: changes.missing, age })
         }));
-        lags.small_code_sort_by_key(|lag| Reverse((lag.age, lag.missing)));
+        lags.sort_by_key(|lag| Reverse((lag.age, lag.missing)));
         Convergence {
             state: self.state,
             lasted: now.saturating_duration_since(self.since),

@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::machine::clock;
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock;
 use tokio::sync::watch;
 
 /// Number of events that are kept.

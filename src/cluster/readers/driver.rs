@@ -5,7 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::{
+    CatchUpAction, CatchUpRequest, CatchUpSourceNodes, MissedMessageReader, PendingCatchUpRequest,
+    StreamReadReply, StreamToCurrentOwner,
+};
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
+use rumormq_mqtt::message::Message;
 use tokio::task::coop::consume_budget;
 
 use super::CatchUpReaders;
@@ -14,13 +20,6 @@ use crate::cluster::observe::LongWorkKind;
 use crate::cluster::sets::{PossiblePublishOrigins, ROUTES_SET};
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::CatchUpMessage;
-use crate::custody::{
-    CatchUpAction, CatchUpRequest, CatchUpSourceNodes, MissedMessageReader, PendingCatchUpRequest,
-    StreamReadReply, StreamToCurrentOwner,
-};
-use crate::machine::clock;
-use crate::message::Message;
-use crate::thin::CollectBTree;
 
 /// The time between two checks of which nodes can supply missed messages, and of sessions that could not take a reply.
 const CATCH_UP_REVIEW_EVERY: Duration = Duration::from_millis(100);
@@ -321,7 +320,7 @@ fn sources(
     } else {
         readers.context.peers.destination(incarnation_id.name.as_str())
     };
-    let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect_set();
+    let heirs: BTreeSet<_> = announced.iter().cloned().chain(next).filter(is_there).collect();
     match heirs.is_empty() {
         true => CatchUpSourceNodes::Unreachable,
         false => CatchUpSourceNodes::Heirs(

@@ -1,4 +1,4 @@
-//! Fetches missed messages for the sessions of this node that are [behind](crate::custody::SessionCatchUpPositions), and answers such
+//! Fetches missed messages for the sessions of this node that are [behind](rumormq_custody::SessionCatchUpPositions), and answers such
 //! requests (*reads*) of other nodes. The asked node, the *source*, is the origin or an heir that has its streams.
 //!
 //! For example, client `car-7` moves from node A to node B while node C is unreachable. C keeps a publish on
@@ -11,7 +11,7 @@
 //! | `Probe` | owner, source | no reply has come for a while |
 //! | `Lost` | source, owner | the source does not work on that read. Its reply, if any, came before |
 //!
-//! [`Reader`](crate::custody::MissedMessageReader) decides, `driver` carries that out, and `source` answers.
+//! [`Reader`](rumormq_custody::MissedMessageReader) decides, `driver` carries that out, and `source` answers.
 
 mod driver;
 mod source;
@@ -21,7 +21,9 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use rumormq_custody::StreamReadReply;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_mqtt::message::{Message, PortableMessage, PublishId};
 use tokio::sync::Notify;
 use tokio::task::coop::consume_budget;
 
@@ -30,8 +32,6 @@ use crate::cluster::forward::ForwardStreams;
 use crate::cluster::pins::MovedSessionPins;
 use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::wire::origin_id_of;
-use crate::custody::StreamReadReply;
-use crate::message::{Message, PortableMessage, PublishId};
 pub use driver::run_session_catch_up;
 
 /// With more known origins than this, those that have ended are forgotten.
@@ -128,7 +128,7 @@ impl CatchUpReaders {
     /// Gives the driver the answer to its request `token` for missed messages. `None` means that the request was lost.
     pub(super) fn handle_answer(&self, token: u64, reply: Option<StreamReadReply<PortableMessage>>) {
         let Some(origin) = self.table.lock().asked.remove(&token) else { return };
-        let now = crate::machine::clock::now();
+        let now = rumormq_machine::clock::now();
         let name = |number, message: PortableMessage| {
             Some(Arc::new(message.into_message(now)?.named(Some(PublishId { origin, number }))))
         };

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
+use rumormq_custody::{CatchUpRequest, CatchUpStreamSelection, StreamReadReply};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::{clock, spawn};
+use rumormq_mqtt::message::PortableMessage;
 
 use super::CatchUpReaders;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::stream::{MissedPublishScan, grace_period};
 use crate::cluster::wire::custody::{CatchUpMessage, CustodyMessage};
 use crate::cluster::wire::origin_id_of;
-use crate::custody::{CatchUpRequest, CatchUpStreamSelection, StreamReadReply};
-use crate::machine::{clock, spawn};
-use crate::message::PortableMessage;
 
 /// A reply gets no further message once it has this many bytes, whatever the request allows. So it fits into a frame.
 const CATCH_UP_REPLY_BYTES_MAX: usize = 4 << 20;

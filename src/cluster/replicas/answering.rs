@@ -6,19 +6,19 @@ use std::sync::Arc;
 
 use futures_util::FutureExt;
 use parking_lot::Mutex;
+use rumormq_custody::{
+    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, MessagesNeededAnswer, NeededBlocks,
+    QuestionRoundPauseRange, RecoveryAnswer, RecoveryStage, ReplicaSummary, SafeToStopAnswer, StateOnDisk,
+    TakeoverAnswer,
+};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Observation, Status};
+use rumormq_machine::{clock, spawn};
 
 use super::Replicas;
 use crate::cluster::sets::SESSION_CLAIMS_SET;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
 use crate::cluster::wire::origin_id_of;
-use crate::custody::{
-    ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, MessagesNeededAnswer, NeededBlocks,
-    QuestionRoundPauseRange, RecoveryAnswer, RecoveryStage, ReplicaSummary, SafeToStopAnswer, StateOnDisk,
-    TakeoverAnswer,
-};
-use crate::machine::{clock, spawn};
 
 /// The questions of other nodes that are being answered.
 #[derive(Default)]

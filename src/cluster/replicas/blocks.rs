@@ -1,4 +1,4 @@
-//! Fetches and deletes [blocks](crate::backlog), which hold the message bodies of long backlogs. A *run* lists messages
+//! Fetches and deletes [blocks](rumormq_storage::backlog), which hold the message bodies of long backlogs. A *run* lists messages
 //! without their bodies. Runs move and are replicated at once, and their blocks follow.
 //!
 //! | message | from, to |
@@ -15,20 +15,19 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::{EMPTY_QUESTION_ROUNDS_NEEDED, NeededBlocks, QuestionRoundPauseRange, ReplicaSummary};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::{clock, spawn, spawn_in};
+use rumormq_storage::backlog::UnusedBlock;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::Replicas;
 use super::questions::PeerQuestionRounds;
-use crate::backlog::UnusedBlock;
 use crate::cluster::wakeups;
 use crate::cluster::wire::BLOCKS_DECLINED_FOR_NODES_KEY;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
-use crate::custody::{EMPTY_QUESTION_ROUNDS_NEEDED, NeededBlocks, QuestionRoundPauseRange, ReplicaSummary};
-use crate::machine::{clock, spawn, spawn_in};
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time between two checks whether the asked node still answers.
 const BLOCK_FETCH_CHECK_EVERY: Duration = Duration::from_millis(200);
@@ -135,7 +134,7 @@ async fn search(
     let mut nodes: Vec<_> =
         replicas.context.peers.all().iter().filter_map(|peer| peer.destination()).collect();
     nodes.retain(|node| replicas.context.answers(node));
-    nodes.small_code_sort_by_key(|node| (Some(node) != first.as_ref(), replicas.context.is_far(&node.name)));
+    nodes.sort_by_key(|node| (Some(node) != first.as_ref(), replicas.context.is_far(&node.name)));
     // A node that has just started counts, because it has all its blocks, and its recovery may wait for this search.
     // `forget` may wait for the search, too, so a member that is being forgotten need not answer.
     let is_given_up = |name: &NodeName| replicas.given_up.lock().get(name, clock::now()).is_some();
@@ -169,7 +168,7 @@ pub(in crate::cluster) async fn run_block_garbage_collection(replicas: Arc<Repli
             replicas.reaches_all_members(|_| false) && !replicas.context.roster().is_any_recovering();
         shared.retain(|block| reaches_all || !block.is_lent);
         for part in shared.chunks(BLOCKS_PER_QUESTION_MAX) {
-            let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect_set();
+            let mut names: BTreeSet<u64> = part.iter().map(|block| block.name).collect();
             let mut asker = PeerQuestionRounds::new(&replicas, QuestionRoundPauseRange::PROMPT);
             for _ in 0..EMPTY_QUESTION_ROUNDS_NEEDED {
                 asker.next_round().await;
@@ -281,7 +280,7 @@ impl Replicas {
             .iter()
             .copied()
             .filter(|name| self.context.blocks().is_unfetched_or_unwritten(*name))
-            .collect_set()
+            .collect::<BTreeSet<_>>()
     }
 
     /// Waits, before this node stops, until no other node needs any of its blocks. Gives up at `deadline`, or without
@@ -309,7 +308,7 @@ impl Replicas {
     pub(super) fn announce_declined_blocks(&self, replicas: &[ReplicaSummary]) {
         let nodes =
             replicas.iter().filter(|replica| replica.has_declined).filter_map(|replica| replica.nodes.last());
-        let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect_set()).join(" ");
+        let names = Vec::from_iter(nodes.map(|node| node.name.as_str()).collect::<BTreeSet<_>>()).join(" ");
         if !names.is_empty() || self.transport.has_announced(BLOCKS_DECLINED_FOR_NODES_KEY) {
             self.transport.announce(BLOCKS_DECLINED_FOR_NODES_KEY, names);
         }

@@ -6,16 +6,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
-
-use super::Replicas;
-use crate::backlog::{LossReason, UnknownLoss};
-use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{
+use rumormq_custody::{
     DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,
     StateOnDisk,
 };
-use crate::machine::{self, clock};
+use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_storage::backlog::{LossReason, UnknownLoss};
+
+use super::Replicas;
+use crate::cluster::wire::custody::CustodyMessage;
 
 /// The most incarnations about which evidence is kept. The limit is needed because peers can name any number of them.
 const LOSS_EVIDENCE_INCARNATIONS_MAX: usize = 4096;
@@ -152,7 +152,7 @@ impl Replicas {
         let last = &config.last_run;
         let last_end = match &last.unsynced_on {
             _ if !last.is_running => DiskStateCompleteness::Whole,
-            Some(boot) if machine::boot_id().is_some_and(|it| it != *boot) => {
+            Some(boot) if rumormq_machine::boot_id().is_some_and(|it| it != *boot) => {
                 DiskStateCompleteness::PowerCut(last.has_replica)
             }
             _ => DiskStateCompleteness::Running,

@@ -1,9 +1,14 @@
-//! Drives the [`Keeper`](crate::custody::Keeper) state machine: reports the replicas on this node to it, and carries
+//! Drives the [`Keeper`](rumormq_custody::Keeper) state machine: reports the replicas on this node to it, and carries
 //! out its steps.
 
 use std::time::Instant;
 
+use rumormq_custody::{
+    KeeperDuty, KeeperObservation, KeeperStep, NodePhase, ReplicaNumber, ReplicaSummary,
+    ReplicaTakeoverStage, StateOnDisk, SupersededDiskData,
+};
 use rumormq_gossip::{Incarnation, IncarnationId};
+use rumormq_machine::clock;
 
 use super::Replicas;
 use super::own::ReplicaScope;
@@ -11,11 +16,6 @@ use super::separation::PUBLISHED_WILLS_NOTICE_WITHIN;
 use crate::cluster::observe::LongWorkKind;
 use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{
-    KeeperDuty, KeeperObservation, KeeperStep, NodePhase, ReplicaNumber, ReplicaSummary,
-    ReplicaTakeoverStage, StateOnDisk, SupersededDiskData,
-};
-use crate::machine::clock;
 
 impl Replicas {
     /// Notes that a restarted node has recovered the sessions of its earlier incarnations. Returns whether the routes

@@ -1,17 +1,16 @@
 //! Reports the sessions that are lost because no disk and no replica has them. Only their claims show that they
 //! existed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use rumormq_custody::{RecoveredIncarnations, StateOnDisk, UnmovedSessions};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Stamp};
+use rumormq_storage::backlog::LossReason;
 
-use crate::backlog::LossReason;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::ForwardStreams;
 use crate::cluster::sets::ReplicatedSets;
 use crate::cluster::wire::custody::CustodyMessage;
-use crate::custody::{RecoveredIncarnations, StateOnDisk, UnmovedSessions};
-use crate::thin::CollectBTree;
 
 /// The most claims in one message.
 const CLAIMS_PER_MESSAGE_MAX: usize = 100;
@@ -96,7 +95,9 @@ pub(super) fn unmoved_sessions(
                 own >= sets.sessions_discarded_below(client, || context.host.session_user(client))
             })
     });
-    UnmovedSessions(claims.iter().map(|(client, claim)| claim_digest(client, *claim)).collect_set())
+    UnmovedSessions(
+        claims.iter().map(|(client, claim)| claim_digest(client, *claim)).collect::<BTreeSet<_>>(),
+    )
 }
 
 /// Names a claim in a few bytes. Its stamp alone would not do, because claims on different sessions can have the same one.
@@ -187,7 +188,7 @@ fn is_ended_start_of(context: &ClusterContext, start: &IncarnationId, node: &Nod
 }
 
 fn claims_of(sets: &ReplicatedSets, starts: &[IncarnationId]) -> BTreeMap<String, Stamp> {
-    starts.iter().flat_map(|start| sets.persistent_sessions_of(start)).collect_map()
+    starts.iter().flat_map(|start| sets.persistent_sessions_of(start)).collect::<BTreeMap<_, _>>()
 }
 
 fn report_lost_session(context: &ClusterContext, start: &IncarnationId, client: &str) {

@@ -21,7 +21,7 @@
 //! | it stops or leaves | it waits until its replica and those that it keeps are in two places again, or are taken over | `parting` |
 //!
 //! Nodes ask each other in rounds (`questions`), and answer in `answering`. The state machines of
-//! [`custody`](crate::custody) decide.
+//! [`custody`](rumormq_custody) decide.
 //!
 //! With `session_copies = 1`, the keeper gets only the [wills](ReplicaScope::Wills) of the connected clients.
 
@@ -44,7 +44,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_custody::{
+    Keeper, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryStage, WillNews, WillWatch,
+};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use tokio::sync::{Notify, watch};
 
 use crate::cluster::catch_all::CatchAllRoutes;
@@ -59,11 +64,6 @@ use crate::cluster::shared::SharedMessageStore;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
 use crate::cluster::wire::{PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY};
-use crate::custody::{
-    Keeper, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryStage, WillNews, WillWatch,
-};
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
 pub(super) use blocks::{fetch_blocks, run_block_garbage_collection};
 use own::OwnReplica;
 pub use own::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};

@@ -2,7 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_custody::saver::{KeeperPathState, ReplicaPiece};
 use rumormq_gossip::{IncarnationId, MemberState};
+use rumormq_machine::clock;
 use tokio::sync::watch;
 
 use super::Replicas;
@@ -10,8 +12,6 @@ use crate::cluster::handover::{DrainTarget, preferred_node};
 use crate::cluster::network::PathDelay;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
 use crate::cluster::wire::{FORMER_KEEPER_KEY, KEEPER_NAME_KEY, LAST_COMPLETE_REPLICA_KEY, WILLS_KEEPER_KEY};
-use crate::custody::saver::{KeeperPathState, ReplicaPiece};
-use crate::machine::clock;
 
 /// How long a silent keeper is not chosen again.
 const SILENT_KEEPER_COOLDOWN: Duration = Duration::from_secs(10);

@@ -3,17 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use rumormq_custody::{
+    DepartedNodeTakeover, ForgetMemberAnswer, NeededBlocks, QuestionRoundPauseRange, ReplicationWaitOnStop,
+    UnmovedSessions,
+};
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock;
 
 use super::questions::PeerQuestionRounds;
 use super::{Replicas, lost_sessions};
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{
-    DepartedNodeTakeover, ForgetMemberAnswer, NeededBlocks, QuestionRoundPauseRange, ReplicationWaitOnStop,
-    UnmovedSessions,
-};
-use crate::machine::clock;
-use crate::thin::CollectBTree;
 
 impl Replicas {
     /// Checks, while this keeper stops, whether the nodes whose replicas it holds still answer. A node that answers
@@ -116,7 +115,7 @@ impl Replicas {
         let answers = asker
             .ask_nodes_and_self::<UnmovedSessions>(&nodes, &CustodyQuestion::Unmoved(name.clone()))
             .await;
-        UnmovedSessions(answers.all().flat_map(|it| it.0.iter().copied()).collect_set())
+        UnmovedSessions(answers.all().flat_map(|it| it.0.iter().copied()).collect::<BTreeSet<_>>())
     }
 
     /// Reports what is lost with a forgotten member. `had_replica` says whether a keeper has just taken over its sessions.

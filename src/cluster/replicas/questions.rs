@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rumormq_custody::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
 use tokio::sync::mpsc;
 use tokio::time::{sleep_until, timeout_at};
 
@@ -13,9 +15,6 @@ use crate::cluster::wakeups;
 use crate::cluster::wire::custody::{CustodyMessage, CustodyQuestion};
 use crate::cluster::wire::held::{CustodyAnswer, WireCustodyAnswer};
 use crate::cluster::wire::origin_id_of;
-use crate::custody::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
-use crate::machine::clock;
-use crate::thin::CollectBTree;
 
 /// The time between two checks whether a change should end the pause between rounds of questions early.
 const QUESTION_PAUSE_CHECK_EVERY: Duration = Duration::from_secs(1);
@@ -126,6 +125,6 @@ impl<'a> PeerQuestionRounds<'a> {
 impl Replicas {
     /// Returns the origin numbers (as in publish IDs) of this node and of the nodes that a round has asked.
     pub(super) fn origins_in<A>(&self, answers: &RoundAnswers<A>) -> BTreeSet<u64> {
-        answers.asked.iter().chain([&self.context.me()]).map(origin_id_of).collect_set()
+        answers.asked.iter().chain([&self.context.me()]).map(origin_id_of).collect::<BTreeSet<_>>()
     }
 }

@@ -5,7 +5,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_custody::{
+    DiskStateCompleteness, IncarnationEnd, LifecycleStep, NodeLifecycle, NodePhase, QuestionRoundPauseRange,
+    RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RecoveryView, RoundAnswers, StateOnDisk,
+};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::TopicFilter;
 
 use super::questions::PeerQuestionRounds;
 use super::{Replicas, lost_sessions};
@@ -14,12 +20,6 @@ use crate::cluster::wire::{
     AWAITED_KEEPERS_KEY, LAST_FOUND_INCARNATION_KEY, RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED,
     origin_id_of,
 };
-use crate::custody::{
-    DiskStateCompleteness, IncarnationEnd, LifecycleStep, NodeLifecycle, NodePhase, QuestionRoundPauseRange,
-    RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RecoveryView, RoundAnswers, StateOnDisk,
-};
-use crate::machine::clock;
-use crate::topic::TopicFilter;
 
 /// The most names that this node gossips of keepers that it waits for.
 const GOSSIPED_AWAITED_KEEPERS_MAX: usize = 4;

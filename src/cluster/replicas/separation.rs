@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-use crate::custody::Keeper;
+use rumormq_custody::Keeper;
 
 /// The time after a partition heals within which a keeper says which wills it has published.
 pub(super) const PUBLISHED_WILLS_NOTICE_WITHIN: Duration = Duration::from_secs(5);

@@ -12,17 +12,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use rumormq_custody::{
+    ClaimsAnswer, HeirSearchAnswer, MessagesNeededAnswer, QuestionRoundPauseRange, RecoveryAnswer,
+    UnneededRoundsByOrigin,
+};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
 
 use super::Replicas;
 use super::questions::PeerQuestionRounds;
 use crate::cluster::sets::UnresolvedOrigins;
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{
-    ClaimsAnswer, HeirSearchAnswer, MessagesNeededAnswer, QuestionRoundPauseRange, RecoveryAnswer,
-    UnneededRoundsByOrigin,
-};
-use crate::machine::clock;
 
 /// Releases the messages kept for departed nodes and earlier incarnations, once no session on any member needs them.
 /// Runs until the node stops.

@@ -2,13 +2,13 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_custody::{ReplicaNumber, ReplicaSummary, SupersededDiskData, WillNews};
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
+use rumormq_rules::SinkBacklogKeys;
 
 use super::Replicas;
 use crate::cluster::wire::custody::{CustodyMessage, ReplicaTakeoverNotice};
-use crate::custody::{ReplicaNumber, ReplicaSummary, SupersededDiskData, WillNews};
-use crate::machine::clock;
-use crate::rules::SinkBacklogKeys;
 
 /// The maximum number of sessions that are taken in one round.
 const TAKEOVER_SESSIONS_PER_ROUND_MAX: usize = 2000;

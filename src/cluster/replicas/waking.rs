@@ -3,15 +3,15 @@
 
 use std::sync::Arc;
 
+use rumormq_custody::{QuestionRoundPauseRange, SuspensionDetector, WaitAfterSuspension};
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
 
 use super::Replicas;
 use super::questions::PeerQuestionRounds;
 use crate::cluster::sets::SESSION_CLAIMS_SET;
 use crate::cluster::wakeups;
 use crate::cluster::wire::custody::CustodyQuestion;
-use crate::custody::{QuestionRoundPauseRange, SuspensionDetector, WaitAfterSuspension};
-use crate::machine::clock;
 
 /// Watches for suspensions of this process, until the node stops. This is a separate task, because the periodic work
 /// may be blocked by a large merge.

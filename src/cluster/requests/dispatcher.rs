@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
 use parking_lot::RwLock;
+use rumormq_machine::spawn_blocking;
 
 use super::request::{
     InterNodeRequest, RequestClass, UNKNOWN_REQUEST_RESPONSE, decode_request, encode_response,
 };
-use crate::machine::spawn_blocking;
 
 /// The longest response, in bytes. It must not hold up the other traffic of a link.
 pub const PEER_RESPONSE_BYTES_MAX: usize = 1 << 20;

@@ -16,6 +16,8 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_machine::{clock, spawn};
 use serde::{Deserialize, Serialize};
 use serde_bytes::{ByteBuf, Bytes};
 use tokio::sync::{Semaphore, oneshot};
@@ -28,8 +30,6 @@ use crate::cluster::network::link_state::is_slow;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::forward::append_skippable;
 use crate::cluster::wire::kind;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::{clock, spawn};
 pub use dispatcher::{PEER_RESPONSE_BYTES_MAX, PeerRequestDispatcher};
 pub use request::{
     InterNodeRequest, NoResponseReason, RequestClass, RequestFormat, decode_response, encode_request,

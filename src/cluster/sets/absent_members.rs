@@ -3,16 +3,16 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Element, IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_storage::backlog::LossReason;
 
 use super::claims::Claim;
 use super::interest::{
     ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, decode_route_key, is_non_persistent_route,
 };
 use super::replication::SetReplication;
-use crate::backlog::LossReason;
 use crate::cluster::context::ClusterContext;
-use crate::machine::clock;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The most filters of a stopped member that are stored. With more, all messages wait for it after a restart.
 const STOPPED_MEMBER_FILTERS_MAX: usize = 64;

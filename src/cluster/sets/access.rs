@@ -7,11 +7,11 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::clock;
 use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
 use super::interest::ACCESS_CONTROL_SET;
-use crate::machine::clock;
 
 /// Longest time that an operator waits for a change, such as a ban, to reach other nodes.
 const ACCESS_REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);

@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
+use rumormq_access::SessionUser;
 use rumormq_gossip::{Entry, IncarnationId, NodeName, Stamp, Winner, Written};
+use rumormq_machine::clock;
 use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
 use super::interest::SESSION_CLAIMS_SET;
-use crate::access::SessionUser;
-use crate::machine::clock;
-use crate::thin::CollectBTree;
 
 /// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -366,13 +365,13 @@ impl ReplicatedSets {
     /// Returns the clients whose persistent sessions live nodes own. It takes the lock once for each client.
     pub fn persistent_sessions_of_live_nodes(&self) -> Vec<String> {
         let live = self.context.roster().live_names();
-        let incarnation_ids: BTreeSet<_> = self.node().replicas().cloned().collect_set();
+        let incarnation_ids: BTreeSet<_> = self.node().replicas().cloned().collect();
         // A session that moves during this scan is not missed: its previous claim is pruned only later.
         let claims = incarnation_ids
             .into_iter()
             .chain([self.context.me()])
             .flat_map(|it| self.persistent_sessions_of(&it));
-        let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect_set();
+        let clients: BTreeSet<String> = claims.map(|(id, _)| id).collect();
         let is_persistent = |claim: Claim| live.contains(&claim.owner.name) && !claim.value.is_transient;
         clients.into_iter().filter(|id| self.session_owner(id).is_some_and(is_persistent)).collect()
     }

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use rumormq_custody::NodePhase;
 use rumormq_gossip::{IncarnationId, LaneLag, MemberState, NodeName};
+use rumormq_machine::clock;
 
 use super::ReplicatedSets;
 use crate::cluster::membership::Standing;
 use crate::cluster::observe::{ClusterEvidence, Convergence, LaggingLane, LaneProgress, MemberEvidence};
-use crate::custody::NodePhase;
-use crate::machine::clock;
-use crate::thin::CollectBTree;
 
 impl ReplicatedSets {
     /// Returns the present state of the cluster, as far as this node knows. Every display of the state comes from here.
@@ -60,7 +59,7 @@ impl ReplicatedSets {
         });
         let is_joining = matches!(self.context.phase(), NodePhase::Restored | NodePhase::Starting);
         ClusterEvidence {
-            members: missing.chain(judged).collect_map(),
+            members: missing.chain(judged).collect::<BTreeMap<_, _>>(),
             lags: lags.collect(),
             is_joining,
             is_stranded: self.transport.is_stranded(),

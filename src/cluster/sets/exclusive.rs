@@ -4,11 +4,11 @@
 use std::time::Instant;
 
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::TopicFilter;
 
 use super::ReplicatedSets;
 use super::interest::EXCLUSIVE_CLAIMS_SET;
-use crate::machine::clock;
-use crate::topic::TopicFilter;
 
 impl ReplicatedSets {
     /// Claims the filter for a client of this node. Returns `false` and changes nothing if another client of a live

@@ -9,10 +9,10 @@ use std::time::Instant;
 use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
 use rumormq_gossip::{Element, Node, Orphans, SetId, SetSpec};
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_router::GroupMemberCount;
 
 use crate::cluster::wire::gossip::RETAINED_SETS;
-use crate::router::GroupMemberCount;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// The replicated set of routes. Its keys are filters as text, with the prefix `$share/NAME/` for shared subscriptions.
 /// Their values are [`GroupMemberCount`]. Those of other routes say whether a session behind them outlives its connection.

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use rumormq_gossip::{MemberState, Node};
+use rumormq_machine::clock;
+use rumormq_storage::backlog::{LossReport, UnknownLoss};
 
 use super::{ACCESS_CONTROL_SET, ReplicatedSets};
-use crate::backlog::{LossReport, UnknownLoss};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
-use crate::machine::clock;
 
 /// The most loss reports of one node, which has one for each incarnation. Further incarnations add to the last report.
 const LOSS_REPORTS_PER_NODE_MAX: usize = 16;

@@ -35,6 +35,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::{IncarnationId, Node, SetId, Winner};
+use rumormq_machine::clock;
 use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
@@ -43,7 +44,6 @@ use crate::cluster::observe::ConvergenceTracker;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wakeups::AsyncCondvar;
 use crate::cluster::wan_link::WanLink;
-use crate::machine::clock;
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, OwnClaimResult, RequestedSessionKind};
 pub use health_watch::ClusterStatusWatcher;

@@ -6,14 +6,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_custody::SessionStreamPosition;
 use rumormq_gossip::{IncarnationId, NodeName};
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::forward::ForwardStreams;
 use crate::cluster::transport::ClusterTransport;
 use crate::cluster::wire::origin_id_of;
-use crate::custody::SessionStreamPosition;
-use crate::thin::CollectBTree;
 
 /// The origins from which publishes may still come.
 pub(crate) struct PublishOrigins {
@@ -101,7 +100,7 @@ impl PublishOrigins {
 
     /// Returns the origins for which some node is known to send their undelivered messages in their place.
     fn origins_with_heirs(&self) -> BTreeSet<u64> {
-        self.ended.lock().heirs.iter().map(|(origin, _)| origin_id_of(origin)).collect_set()
+        self.ended.lock().heirs.iter().map(|(origin, _)| origin_id_of(origin)).collect::<BTreeSet<_>>()
     }
 
     /// Notes origins whose messages a moved session waits for. For those that are no members, this node will ask who
@@ -133,10 +132,10 @@ impl PublishOrigins {
     /// incarnations of other nodes, and unnamed origins whose messages another node delivers in their place.
     pub fn origins_unknown_to_former_owner(&self, named: &BTreeSet<u64>) -> Vec<u64> {
         let mut starts: BTreeSet<_> =
-            self.streams.inbound().all().into_iter().map(|(start, _)| start).collect_set();
+            self.streams.inbound().all().into_iter().map(|(start, _)| start).collect();
         starts.extend(self.possible().into_values());
         let is_named = |start: &&IncarnationId| named.contains(&origin_id_of(start));
-        let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect_map();
+        let last: BTreeMap<_, _> = starts.iter().filter(is_named).map(|it| (&it.name, it)).collect();
         let is_unheard = |start: &&IncarnationId| {
             start.name != *self.context.name_of_node()
                 && last.get(&start.name).is_none_or(|last| last < start)
@@ -162,7 +161,7 @@ impl PublishOrigins {
         all.map(|(origin, incarnation_id)| {
             (origin, positions.get(&incarnation_id).copied().unwrap_or_default())
         })
-        .collect_map()
+        .collect::<BTreeMap<_, _>>()
     }
 
     /// Returns the origins from which publishes may still come, and the nodes that deliver in place of ended ones.

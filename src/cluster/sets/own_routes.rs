@@ -2,10 +2,11 @@
 
 use std::time::Instant;
 
+use rumormq_mqtt::topic::SubscriptionFilter;
+
 use super::ReplicatedSets;
 use super::interest::{ROUTES_SET, SITE_LOCAL_SEQUENCE_BIT};
 use super::replication::WhenSettled;
-use crate::topic::SubscriptionFilter;
 
 impl ReplicatedSets {
     /// Adds a local subscriber to the routes of the filters in `new`. `is_persistent` says whether its session is persistent.

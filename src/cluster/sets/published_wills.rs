@@ -7,9 +7,9 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::clock;
 
 use super::{ReplicatedSets, SESSION_CLAIMS_SET};
-use crate::machine::clock;
 
 impl ReplicatedSets {
     /// Records for all nodes that a keeper has published the wills of the node `of` that have no persistent session.

@@ -11,6 +11,8 @@ use rumormq_gossip::{
     Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Message, Node, RestartReason,
     SetId,
 };
+use rumormq_machine::clock;
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
 use tokio::sync::watch;
 
 use super::interest::{
@@ -31,8 +33,6 @@ use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::sites::WaitFor;
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::kind;
-use crate::machine::clock;
-use crate::topic::{SubscriptionFilter, TopicFilter};
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
 /// of peers that did not confirm it in time.

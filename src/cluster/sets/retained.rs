@@ -7,12 +7,12 @@
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, MemberState, SetId, Stamp, Winner};
+use rumormq_machine::clock;
 
 use super::ReplicatedSets;
 use super::interest::{RETAINED_SET, SITE_LOCAL_RETAINED_SET, SITE_LOCAL_SEQUENCE_BIT};
 use super::replication::SetReplication;
 use crate::cluster::host::{Host, HybridTime, Receipt, RetainedSource, RetainedWrite, confirm_all};
-use crate::machine::clock;
 
 /// Marks the tombstone of a retained message that was removed without telling subscribers.
 pub const SILENT_RETAINED_REMOVAL_MARK: &[u8] = b"s";

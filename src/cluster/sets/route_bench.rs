@@ -1,10 +1,10 @@
 //! Merges routes of a peer without a link, for benchmarks.
 
 use rumormq_gossip::{Config, Incarnation, IncarnationId, Node, NodeName};
+use rumormq_machine::clock;
 
 use super::ReplicatedSets;
 use super::interest::{REPLICATED_SET_SPECS, ROUTES_SET};
-use crate::machine::clock;
 
 impl ReplicatedSets {
     /// Adds a peer with this name and merges its routes. No messages are sent to it.

@@ -3,11 +3,11 @@
 use std::collections::HashSet;
 
 use rumormq_gossip::{Change, IncarnationId};
+use rumormq_router::{PeerGroupMembers, PeerIndex};
 
 use super::interest::{decode_member_count, decode_route_key};
 use crate::cluster::host::Host;
 use crate::cluster::wire::node_name_hash;
-use crate::router::{PeerGroupMembers, PeerIndex};
 
 /// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.
 const ROUTE_INSERT_BATCH_MAX: usize = 16_384;

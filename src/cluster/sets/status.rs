@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{
     Counters, Head, IncarnationId, LinkState, MemberState, MemberStatus, NodeName, SetHash, SetId,
 };
+use rumormq_machine::clock;
+use rumormq_router::PeerIndex;
 
 use super::ReplicatedSets;
 use super::interest::{ROUTES_SET, SITE_LOCAL_ROUTES_SET, shared_route_member_count};
-use crate::machine::clock;
-use crate::router::PeerIndex;
 
 /// The cluster as this node sees it at one moment.
 #[derive(Clone, Debug)]

@@ -5,11 +5,10 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use rumormq_gossip::{IncarnationId, NodeName, SetId};
+use rumormq_machine::clock;
 
 use super::ReplicatedSets;
 use super::interest::{ACCESS_CONTROL_SET, ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET};
-use crate::machine::clock;
-use crate::thin::CollectBTree;
 
 impl ReplicatedSets {
     /// Returns whether an incarnation is a member, and this node has its routes up to the sequence number `routes`.
@@ -38,7 +37,7 @@ impl ReplicatedSets {
         members.retain(|it| {
             it.lanes.iter().any(|lane| lane.set == ROUTES_SET && lane.applied.seq == 0 && lane.lag_ops() > 0)
         });
-        members.into_iter().map(|member| member.replica.name).collect_set()
+        members.into_iter().map(|member| member.replica.name).collect::<BTreeSet<_>>()
     }
 
     /// Returns the members' routes, claims and rights whose first transfer is under way, each with a number that falls as

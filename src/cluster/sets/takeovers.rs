@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use rumormq_custody::{IncarnationEnd, IncarnationEvidence, ReplicationEndReason};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::{ACCESS_CONTROL_SET, ReplicatedSets};
-use crate::custody::{IncarnationEnd, IncarnationEvidence, ReplicationEndReason};
 
 /// The prefix of the key under which keepers record that they have taken over a node's replicas. The node's name
 /// follows.

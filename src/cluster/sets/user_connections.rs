@@ -5,10 +5,10 @@ use std::collections::HashMap;
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::clock;
 
 use super::ReplicatedSets;
 use super::interest::EXCLUSIVE_CLAIMS_SET;
-use crate::machine::clock;
 
 /// The node of each claimed connection, by user and by client identifier.
 #[derive(Debug, Default)]

@@ -2,13 +2,13 @@
 //! The broker makes all decisions.
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{JobLeaseId, SharedDeliveryOutcome};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_router::PeerGroupMembers;
 
 use super::SharedMessageStore;
 use crate::cluster::wire::forward::append_small_frame;
 use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage, kind};
-use crate::message::{JobLeaseId, SharedDeliveryOutcome};
-use crate::router::PeerGroupMembers;
-use crate::topic::SubscriptionFilter;
 
 impl SharedMessageStore {
     /// Passes those outcomes to the broker that concern queue jobs sent to workers. Other outcomes are ignored.

@@ -2,7 +2,7 @@
 //!
 //! The publisher's node keeps a copy of each QoS 1 or 2 message until a member has acknowledged it, and gives it to
 //! another member if that one is lost. Messages for which no member has room wait there in the group's
-//! [backlog](crate::backlog). The broker chooses the members; this folder knows only nodes.
+//! [backlog](rumormq_storage::backlog). The broker chooses the members; this folder knows only nodes.
 //!
 //! For example, a client of node A publishes to `jobs/print`, and `worker-1` on node B subscribes to `$share/g/jobs/#`.
 //! If B dies before `worker-1` acknowledges the message, A sends its copy to `worker-2` on node C.

@@ -8,20 +8,22 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{
+    DeliveryToken, DeliveryTokenOrigin, JobLeaseId, Message, PortableDeliveryToken, PublishId,
+    SharedDeliveryOutcome,
+};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::{
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, UNLIMITED,
+};
 use tokio::sync::Notify;
 
 use super::named_backlogs::{AppendedJob, NamedBacklogs};
 use super::unacknowledged_shares::{GroupLoad, UnackedSharedMessages};
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, UNLIMITED};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
 use crate::cluster::membership::SharedMessageOrigin;
 use crate::cluster::wire::{SharedDeliveryReport, origin_id_of};
-use crate::message::{
-    DeliveryToken, DeliveryTokenOrigin, JobLeaseId, Message, PortableDeliveryToken, PublishId,
-    SharedDeliveryOutcome,
-};
-use crate::topic::SubscriptionFilter;
 
 /// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
 pub struct SharedMessageStore {

@@ -2,13 +2,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{Message, SharedDeliveryOutcome};
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic};
+use rumormq_storage::backlog::{BacklogBudget, BacklogEntry, BlockStore, MessageRun};
 
 use super::unacknowledged_shares::{GroupLoad, UnackedSharedMessages};
-use crate::backlog::{BacklogBudget, BacklogEntry, BlockStore, MessageRun};
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{Message, SharedDeliveryOutcome};
-use crate::topic::{SubscriptionFilter, Topic};
 
 use super::*;
 

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::{PublishId, SharedDeliveryOutcome};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::BacklogEntry;
 
-use crate::backlog::BacklogEntry;
 use crate::cluster::host::SharedMessage;
-use crate::message::{PublishId, SharedDeliveryOutcome};
-use crate::topic::SubscriptionFilter;
 
 /// This node's copies of unacknowledged shared-subscription messages, by the node that has the message, in sending
 /// order.

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
+use rumormq_mqtt::topic::{Topic, TopicFilter};
 use serde::{Deserialize, Serialize};
-
-use crate::topic::{Topic, TopicFilter};
 
 /// The name of a site.
 pub type SiteName = Arc<str>;
@@ -70,7 +69,7 @@ impl SiteConfig {
     }
 
     /// Returns the site of a member, or `None` if that is this node's site.
-    pub fn other(&self, member: &crate::store::KnownPeer) -> Option<SiteName> {
+    pub fn other(&self, member: &rumormq_storage::store::KnownPeer) -> Option<SiteName> {
         Some(member.site.as_deref().unwrap_or(DEFAULT_SITE))
             .filter(|site| **site != **self.name())
             .map(Into::into)

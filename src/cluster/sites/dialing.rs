@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::backoff::Backoff;
+use rumormq_machine::backoff::Backoff;
 
 /// The delay between the nodes of a site, which begin to dial another site one after the other.
 const WAN_DIAL_STAGGER_PER_NODE: Duration = Duration::from_secs(2);

@@ -8,7 +8,6 @@ use rumormq_gossip::IncarnationId;
 use serde::{Deserialize, Serialize};
 
 use super::config::{SiteHandshakeSettings, SiteName};
-use crate::thin::CollectBTree;
 
 /// The facts that each incarnation has published for other sites: its site, its WAN links and the members that it sees.
 pub type SiteDirectory = BTreeMap<IncarnationId, SiteDirectoryNodeEntry>;
@@ -119,7 +118,7 @@ impl SiteDirectoryNodeEntry {
             .chain(wan_links)
             .chain(sees)
             .chain([element(SiteEntryKey::Placement, &self.placement)])
-            .collect_map()
+            .collect::<BTreeMap<_, _>>()
     }
 }
 

@@ -12,7 +12,6 @@ use rumormq_gossip::{IncarnationId, NodeName};
 
 use super::config::SiteName;
 use super::directory::{SiteDirectory, SiteDirectoryNodeEntry, SiteMemberState, WanLinkEntry};
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The path to a member of another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +43,7 @@ pub fn remote_site_members<'a>(
     let others = directory.iter().filter(|(_, entry)| entry.placement.site != *site);
     let unreached = |site: &SiteName| RemoteSiteMember { site: site.clone(), seen: None, route: None };
     let mut members: BTreeMap<_, _> =
-        others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect_map();
+        others.map(|(it, entry)| (it.clone(), unreached(&entry.placement.site))).collect();
     let mut reached_sites = BTreeSet::new();
     let mut next: VecDeque<_> =
         wan_links_of(directory, near).into_iter().map(|wan_link| (wan_link, None::<SitePath>)).collect();
@@ -107,7 +106,7 @@ pub fn wan_links_of<'a>(
                 .map(|(end, wan_link)| (holder, end, *wan_link)),
         );
     }
-    wan_links.small_code_sort_by_key(|(.., wan_link)| Reverse(wan_link.id));
+    wan_links.sort_by_key(|(.., wan_link)| Reverse(wan_link.id));
     wan_links
 }
 
@@ -152,7 +151,7 @@ pub fn origins_bypassing_wan_link(
         .filter(|(_, member)| goes_around(member))
         .map(|(incarnation_id, _)| incarnation_id)
         .chain(near.cloned())
-        .collect_set()
+        .collect::<BTreeSet<_>>()
 }
 
 /// Returns the nodes that have WAN links but are partitioned from each other within their site, by site. `reached` are

@@ -4,9 +4,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
+use rumormq_storage::backlog::BlockStore;
 use tokio::sync::Notify;
-
-use crate::backlog::BlockStore;
 
 /// Buffers report their size in steps of this many bytes, so that most messages cause no report.
 const FORWARD_BUDGET_STEP_BYTES: usize = 64 << 10;

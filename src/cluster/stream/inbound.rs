@@ -5,14 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::Mutex;
+use rumormq_custody::unsettled::UnsavedForwardRanges;
+use rumormq_custody::{SessionStreamPosition, StreamRetentionPins};
 use rumormq_gossip::{Incarnation, IncarnationId};
+use rumormq_mqtt::message::is_urgent_number;
 
 use crate::cluster::wire::forward::{ForwardAck, ForwardSkip};
 use crate::cluster::wire::origin_id_of;
-use crate::custody::unsettled::UnsavedForwardRanges;
-use crate::custody::{SessionStreamPosition, StreamRetentionPins};
-use crate::message::is_urgent_number;
-use crate::thin::SmallCodeSort;
 
 /// The most streams of ended incarnations whose positions are remembered. Other nodes may still deliver their forwards.
 const ENDED_INBOUND_STREAMS_MAX: usize = 64;
@@ -359,7 +358,7 @@ impl InboundStreams {
     pub fn forget_ended(&self, is_present: impl Fn(&IncarnationId) -> bool) {
         let mut ended: Vec<IncarnationId> = self.streams.lock().keys().cloned().collect();
         ended.retain(|origin| !is_present(origin));
-        ended.small_code_sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
+        ended.sort_by_key(|origin| std::cmp::Reverse(origin.incarnation));
         for origin in ended.iter().skip(ENDED_INBOUND_STREAMS_MAX) {
             self.streams.lock().remove(origin);
         }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::backlog::{Overflow, UNLIMITED};
+use rumormq_storage::backlog::{Overflow, UNLIMITED};
 
 /// The limits of a forward buffer for one destination.
 #[derive(Clone, Copy, Debug)]

@@ -7,15 +7,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::Stamp;
-
-use crate::backlog::{
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{Message, PublishId, is_urgent_number};
+use rumormq_storage::backlog::{
     Backlog, BacklogEntry, BlockStore, EncodedDelivery, MessageRun, MessageRunChanges, MessageStub,
     SavedMessageRuns,
 };
+
 use crate::cluster::host::Receipt;
 use crate::cluster::wire::forward::{ForwardTargetGroups, PublishNumberAndStamp};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{Message, PublishId, is_urgent_number};
 
 /// How many bytes of one stream's individually stored forwards a new keeper gets with one batch.
 const NEW_KEEPER_FORWARD_BATCH_BYTES: usize = 2 << 20;

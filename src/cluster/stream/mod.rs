@@ -7,9 +7,9 @@
 //! `inbound` is the receiving end, and `ack_throttle` decides when it acknowledges delayed forwards.
 //!
 //! A destination has two positions in a stream. Its sessions have all forwards up to the *accepted* position. The
-//! origin may forget all forwards up to the *released* position, the destination's [floor](crate::custody::StreamRetentionPins).
+//! origin may forget all forwards up to the *released* position, the destination's [floor](rumormq_custody::StreamRetentionPins).
 //! That lags behind while a session may still read on: see `scan`. A stream keeps its forwards in a `log`, which is a
-//! [backlog](crate::backlog).
+//! [backlog](rumormq_storage::backlog).
 //!
 //! For example, a publish of client `sensor` on `plant/temp` becomes forward 8 in the stream from node A to node B. The
 //! link breaks. On the next link B says that it has forward 7, and A sends forward 8 again.

@@ -10,18 +10,19 @@ mod saved;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_mqtt::message::{JobLeaseId, Message};
+use rumormq_storage::backlog::{
+    BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, NewestMessages, merge_entries_with_runs,
+};
+
 use super::budget::{ForwardBudget, StreamBudgetCharge};
 use super::limits::ForwardLimits;
 use super::log::{Forward, ForwardLog, ForwardStreamSnapshot, SavedForward};
 use super::send_window::StreamSendWindow;
 use super::sieve::UnroutedForwardFilter;
-use crate::backlog::{
-    BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, NewestMessages, merge_entries_with_runs,
-};
 use crate::cluster::host::Receipt;
 use crate::cluster::network::PathDelay;
 use crate::cluster::wire::forward::{ForwardPosition, ForwardTargetGroups, PublishNumberAndStamp};
-use crate::message::{JobLeaseId, Message};
 
 /// How many delayed forwards, for which no publisher waits any more, may be in flight. They arrive in a burst, for
 /// example after an outage, and the limit lets subscribers keep up.

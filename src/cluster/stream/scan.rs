@@ -5,14 +5,14 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
+use rumormq_custody::{CatchUpReplyEntry, CatchUpStreamSelection, SessionStreamPosition};
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, BlockStore, LossReason, MessageRun};
 
 use super::log::{Forward, ForwardStreamSnapshot};
-use crate::backlog::{BacklogReceiver, BacklogRemovalReason, BlockStore, LossReason, MessageRun};
-use crate::custody::{CatchUpReplyEntry, CatchUpStreamSelection, SessionStreamPosition};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::Message;
-use crate::topic::{Topic, TopicFilter};
 
 /// A search for the publishes that sessions have missed. It yields each publish once, in the order of their numbers.
 pub struct MissedPublishScan {

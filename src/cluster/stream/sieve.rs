@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_router::PeerIndex;
 
 use crate::cluster::host::Host;
-use crate::router::PeerIndex;
 
 /// Decides which forwards a stream may send, after it has queued messages without knowing the destination's routes.
 #[derive(Clone, Default)]

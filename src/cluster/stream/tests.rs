@@ -5,18 +5,18 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_mqtt::codec::packet::{PropertySet, QoS};
+use rumormq_mqtt::message::{ApplicationMessage, Message};
+use rumormq_mqtt::topic::Topic;
+use rumormq_storage::backlog::BacklogSize;
+use rumormq_storage::backlog::Overflow;
 
 use super::budget::ForwardBudget;
 use super::inbound::{ForwardSequenceVerdict, InboundStreamProgress};
 use super::limits::ForwardLimits;
 use super::outbound::{ForwardStream, OutgoingStreamFrame};
-use crate::backlog::BacklogSize;
-use crate::backlog::Overflow;
 use crate::cluster::host::{Receipt, WaitingPublisher, confirm_all};
 use crate::cluster::wire::forward::{ForwardAck, PublishNumberAndStamp};
-use crate::codec::packet::{PropertySet, QoS};
-use crate::message::{ApplicationMessage, Message};
-use crate::topic::Topic;
 
 use proptest::prelude::*;
 

@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::backlog::{CLOCK_STEP_MIN_MS, LateDowntime};
+use rumormq_storage::backlog::{CLOCK_STEP_MIN_MS, LateDowntime};
 
 /// For this long after the start of a whole cluster, a step forward of its time makes up for the downtime.
 const FIRST_CLOCK_STEP_WITHIN: Duration = Duration::from_secs(3600);

@@ -19,17 +19,18 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::clock;
+use rumormq_storage::backlog::LateDowntime;
 use serde::{Deserialize, Serialize};
 
-use crate::backlog::LateDowntime;
-use crate::machine::clock;
 use boot::UncountedDowntime;
 use trust::ClockTrust;
 pub(super) use vote::CLOCK_VOTERS_MAX;
 use vote::{ClockBallot, SAME_TIME_TOLERANCE_US, vote};
 
 /// This node's timestamps follow a member whose time is ahead, but only if it is ahead by at most this much.
-pub const MEMBER_CLOCK_LEAD_MAX: Duration = Duration::from_micros(crate::history::CLOCK_LEAD_MICROS_MAX);
+pub const MEMBER_CLOCK_LEAD_MAX: Duration =
+    Duration::from_micros(rumormq_storage::history::CLOCK_LEAD_MICROS_MAX);
 /// A wall clock that differs from the cluster's time by more than this is wrong.
 const WALL_CLOCK_TOLERANCE_US: u64 = 10_000_000;
 /// For this long after a wall clock has jumped, it is left out of the vote on the cluster's time.

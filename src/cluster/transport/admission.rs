@@ -5,13 +5,13 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Digest, IncarnationId};
+use rumormq_machine::clock;
 
 use super::ClusterTransport;
 use super::handshakes::Handshakes;
 use super::life::NameTaken;
 use super::refusal_log::{LinkConfigConflict, advice_for_link_refusal};
 use crate::cluster::network::link::LinkError;
-use crate::machine::clock;
 
 impl ClusterTransport {
     pub(crate) fn handshakes(&self) -> &Handshakes {

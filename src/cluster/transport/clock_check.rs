@@ -6,14 +6,13 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
+use rumormq_machine::{clock, socket, spawn_in};
 use tokio::task::JoinSet;
 use tokio::time::timeout_at;
 
 use super::ClusterTransport;
 use crate::cluster::network::link::probe_peer_hello;
 use crate::cluster::time::{CLOCK_VOTERS_MAX, EARLIEST_REAL_TIME_MS};
-use crate::machine::{clock, socket, spawn_in};
-use crate::thin::SmallCodeSort;
 
 /// After a longer downtime, a starting node asks two members for the time. The saved time of its last run may be some
 /// minutes older than its real stop.
@@ -94,7 +93,7 @@ impl ClusterTransport {
     async fn sync_time_with_members(&self, last_ms: u64, is_long: bool) -> Vec<u64> {
         let (time, known, began) = (&self.context.clock, &self.context.config.remembered.peers, clock::now());
         let mut members: Vec<_> = known.iter().map(|it| (self.context.is_far(&it.name), it)).collect();
-        members.small_code_sort_by_key(|(is_far, member)| (*is_far, Reverse(member.last_seen_ms)));
+        members.sort_by_key(|(is_far, member)| (*is_far, Reverse(member.last_seen_ms)));
         let needs_witness = is_long && members.iter().any(|(is_far, _)| !is_far);
         let (count, patience) = if is_long {
             (CLOCK_VOTERS_MAX, STARTUP_CLOCK_CHECK_TIMEOUT)

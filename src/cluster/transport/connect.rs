@@ -6,6 +6,8 @@ use std::pin::pin;
 use std::time::Duration;
 
 use prometheus::IntCounter;
+use rumormq_machine::socket::{self, SocketStream};
+use rumormq_machine::spawn_in;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -13,8 +15,6 @@ use crate::cluster::network::dialer::DIAL_CONNECT_TIMEOUT;
 use crate::cluster::network::link::UnauthenticatedConnection;
 use crate::cluster::network::link_state::{LinkTransport, TransportChoice, UNMEASURED_PATH_ROUND_TRIP};
 use crate::cluster::transport::ClusterTransport;
-use crate::machine::socket::{self, SocketStream};
-use crate::machine::spawn_in;
 
 /// The number of round trips that are added to the timeout `DIAL_CONNECT_TIMEOUT`.
 const CONNECT_TIMEOUT_ROUND_TRIPS: u32 = 8;

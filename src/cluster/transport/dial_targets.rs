@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::{MemberLiveness, NetworkConditions};
 use rumormq_gossip::{IncarnationId, MemberState, Node, NodeName};
+use rumormq_machine::clock;
 
 use super::ClusterTransport;
 use super::connect::DialPlan;
 use crate::cluster::membership::Link;
 use crate::cluster::network::dialer::{DialTargetStatus, DialUrgency, NodeDialer, SEED_DIAL_STATUS};
 use crate::cluster::network::link_state::{LinkTransport, PROBE_ROUND_TRIP_RESOLUTION, TransportChoice};
-use crate::machine::clock;
 
 /// The node with the lower name dials at once. The other one waits for this time first.
 const HIGHER_NAME_DIAL_DELAY: Duration = Duration::from_millis(500);

@@ -4,9 +4,10 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Weak};
 
+use rumormq_machine::SimulatedFuture;
+
 use super::ClusterTransport;
 use crate::cluster::network::link::Halves;
-use crate::machine::SimulatedFuture;
 
 /// Serves new nodes that join with an invitation in place of the cookie.
 pub trait InvitationHandler: Send + Sync {

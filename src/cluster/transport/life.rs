@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::chitchat::{ApplicationLinks, Datagrams, Membership, MembershipConfig, StartError};
 use rumormq_gossip::{IncarnationId, LinkState, MemberState, MemberStatus, Node, SetId};
+use rumormq_machine::spawn;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
@@ -17,7 +18,6 @@ use crate::cluster::membership::Observations;
 use crate::cluster::sites::DEFAULT_SITE;
 use crate::cluster::wakeups::wait_unless_stalled;
 use crate::cluster::wire::{NODE_STATUS_DRAINING, NODE_STATUS_KEY, frame, kind};
-use crate::machine::spawn;
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
 const LOG_SILENT_SEEDS_AFTER: Duration = Duration::from_secs(1);

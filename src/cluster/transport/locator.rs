@@ -15,7 +15,6 @@ use crate::cluster::network::addresses::{
 };
 use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
 use crate::cluster::wire::{LISTEN_ADDRESSES_KEY, MEMBER_NAT_ADDRESSES_KEY};
-use crate::thin::CollectBTree;
 
 /// Tracks the current addresses of this node and of its members, and redirects gossip to them.
 pub struct NodeAddressTracker {
@@ -97,8 +96,7 @@ impl NodeAddressTracker {
     /// Redirects gossip to the current addresses of the members, and forgets former members. Called periodically.
     pub(crate) fn redirect_gossip(&self) {
         let (members, mut book) = (self.context.members.addresses(), self.book());
-        let names: BTreeSet<_> =
-            members.iter().map(|(incarnation_id, ..)| &incarnation_id.name).collect_set();
+        let names: BTreeSet<_> = members.iter().map(|(incarnation_id, ..)| &incarnation_id.name).collect();
         book.retain(|name| names.contains(name));
         self.redirections
             .replace(members.iter().map(|(it, at, _)| (*at, book.gossip_addresses(&it.name, *at))));

@@ -4,11 +4,11 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
+use rumormq_storage::store::MemberDiscoveryHints;
 
 use super::ClusterTransport;
 use crate::cluster::network::link::LinkHello;
 use crate::cluster::wire::MEMBER_NAT_ADDRESSES_KEY;
-use crate::store::MemberDiscoveryHints;
 
 /// The time after which two nodes behind NAT are assumed to have tried each other's public addresses.
 const NAT_TRAVERSAL_TIMEOUT: Duration = Duration::from_secs(15);

@@ -21,6 +21,7 @@ mod probes;
 mod refusal_log;
 mod secrets;
 
+use std::collections::BTreeSet;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
@@ -29,6 +30,8 @@ use parking_lot::{Mutex, RwLock};
 use rumormq_gossip::chitchat::{GossipCounters, Membership};
 use rumormq_gossip::seal::ClusterKeys;
 use rumormq_gossip::{MemberState, NodeName};
+use rumormq_machine::clock;
+use rumormq_storage::store::KnownPeer;
 use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
@@ -37,9 +40,6 @@ use crate::cluster::network::dialer::NodeDialer;
 use crate::cluster::network::link::LinkTls;
 use crate::cluster::network::quic::QuicEndpoint;
 use crate::cluster::sites::DEFAULT_SITE;
-use crate::machine::clock;
-use crate::store::KnownPeer;
-use crate::thin::CollectBTree;
 pub use clock_check::Downtime;
 pub use connect::{Dial, DialPlan};
 pub use dial_targets::MemberDialTarget;
@@ -102,7 +102,7 @@ impl ClusterTransport {
             topology_due: Arc::default(),
             demand: DirectLinkDemand::default(),
             secrets: RwLock::new(LinkSecrets::new(&config.cluster, keys, tls)),
-            handshakes: Handshakes::new(HANDSHAKES_MAX.min(crate::machine::untrusted_sockets_per_port())),
+            handshakes: Handshakes::new(HANDSHAKES_MAX.min(rumormq_machine::untrusted_sockets_per_port())),
             invitations: OnceLock::new(),
             link_count: AtomicU64::new(0),
             refusal_log: RefusalLog::default(),
@@ -197,7 +197,8 @@ impl ClusterTransport {
             }
             changed
         });
-        let mut names = self.context.roster().addresses().map(|(name, _)| name.clone()).collect_set();
+        let mut names =
+            self.context.roster().addresses().map(|(name, _)| name.clone()).collect::<BTreeSet<_>>();
         if changed {
             self.context.changes.note();
             self.identity_changed.notify_one();

@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::Membership;
 use rumormq_gossip::probe::{MemberLiveness, NetworkConditions};
+use rumormq_machine::clock;
 use tokio::time::error::Elapsed;
 
 use super::ClusterTransport;
 use crate::cluster::membership::{Link, Peer};
-use crate::machine::clock;
 
 impl ClusterTransport {
     /// Returns the measured state of the network within the site.

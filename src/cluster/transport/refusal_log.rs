@@ -6,9 +6,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 
 use crate::cluster::network::link::{HandshakeError, LinkError, PreambleError};
-use crate::expiring_map::{ExpiringMap, WhenFull};
 
 /// Time between two warnings about the same peer and reason.
 const REFUSAL_WARNING_EVERY: Duration = Duration::from_secs(60);

@@ -6,16 +6,16 @@
 
 use std::collections::BTreeMap;
 
+use rumormq_custody::{
+    CatchUpRequest, RecoveredIncarnations, ReplicaNumber, SessionStreamPosition, StateOnDisk,
+    StreamReadReply, SupersededDiskData,
+};
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
+use rumormq_mqtt::message::PortableMessage;
 use serde::{Deserialize, Serialize};
 
 use super::forward::PublishNumberAndStamp;
 use super::held::WireCustodyAnswer;
-use crate::custody::{
-    CatchUpRequest, RecoveredIncarnations, ReplicaNumber, SessionStreamPosition, StateOnDisk,
-    StreamReadReply, SupersededDiskData,
-};
-use crate::message::PortableMessage;
 
 const REPLICA_PIECE_TAG: u8 = 15;
 const REPLICA_ACK_TAG: u8 = 16;
@@ -103,7 +103,7 @@ pub enum CustodyMessage {
     RoomForRecords(u64),
     /// How an incarnation has ended, and which replica it had. It is sent for each known incarnation of the node in
     /// question.
-    StartEnded(IncarnationId, crate::custody::IncarnationEvidence),
+    StartEnded(IncarnationId, rumormq_custody::IncarnationEvidence),
     /// Like [`CustodyMessage::LostClaims`], with the node that is lost. It replaces that message from protocol 9 on.
     LostClaimsOf(NodeName, Vec<(String, Stamp)>),
 }

@@ -9,14 +9,16 @@ use std::time::{Duration, Instant};
 
 use postcard::{DeserializerError, UnexpectedEnd};
 use rumormq_gossip::Stamp;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{
+    ApplicationMessage, ForwardedProperties, is_urgent_number, remaining_expiry_secs,
+};
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::frame::{self, FrameError, LinkFrame};
 use super::kind;
-use crate::codec::packet::QoS;
-use crate::message::{ApplicationMessage, ForwardedProperties, is_urgent_number, remaining_expiry_secs};
-use crate::topic::{SubscriptionFilter, Topic};
 
 /// The part of a forward before the payload. The payload is the rest of the frame.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
@@ -44,7 +46,7 @@ pub struct ForwardedGroupDelivery<'a> {
     pub name: &'a str,
     /// The group's topic filter.
     pub filter: &'a str,
-    /// See [`GroupMemberSelector::key`](crate::router::GroupMemberSelector::key).
+    /// See [`GroupMemberSelector::key`](rumormq_router::GroupMemberSelector::key).
     pub key: u64,
     /// The number under which the origin keeps the message until a member acknowledges it, or 0 if it does not keep it.
     pub copy: u64,
@@ -381,9 +383,9 @@ mod tests {
     use proptest::collection::vec;
     use proptest::option;
     use proptest::prelude::*;
+    use rumormq_mqtt::codec::packet::PropertySet;
 
     use super::*;
-    use crate::codec::packet::PropertySet;
 
     /// Version 1 of the protocol writes these bytes. The payload follows the head without a gap, so the head never gets
     /// another field.

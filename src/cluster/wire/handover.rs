@@ -3,10 +3,9 @@
 // This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
+use rumormq_custody::StreamRetentionPinId;
 use rumormq_gossip::{IncarnationId, Stamp};
 use serde::{Deserialize, Serialize};
-
-use crate::custody::StreamRetentionPinId;
 
 /// A message about one session, or about the streams between two nodes. The variant numbers 15 to 18, which would
 /// follow, belong to [replicas](super::custody::ReplicaMessage).

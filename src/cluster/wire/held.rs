@@ -3,15 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use rumormq_gossip::NodeName;
-use serde::{Deserialize, Serialize};
-
-use crate::custody::{
+use rumormq_custody::{
     ClaimsAnswer, ForgetMemberAnswer, HeirSearchAnswer, MessagesNeededAnswer, NeededBlocks, RecoveryAnswer,
     SafeToStopAnswer, TakeoverAnswer, UnmovedSessions,
 };
-use crate::store::KnownPeer;
-use crate::topic::SubscriptionFilter;
+use rumormq_gossip::NodeName;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::store::KnownPeer;
+use serde::{Deserialize, Serialize};
 
 /// The common wire format of the answers to all `CustodyQuestion`s. Each [`CustodyAnswer`] gives the fields its own meaning.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,9 +17,6 @@ mod rebalance;
 pub mod relay;
 mod share_reports;
 
-use rumormq_gossip::IncarnationId;
-
-use crate::router::GroupMemberSelector;
 pub use announced::{
     AWAITED_KEEPERS_KEY, BACKLOGS_FULL_KEY, BLOCKS_DECLINED_FOR_NODES_KEY, CLUSTER_FOUNDED_AT_KEY,
     DISKLESS_NODE_KEY, FAILING_DISK_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, JOIN_PROGRESS_KEY,
@@ -32,6 +29,8 @@ pub use announced::{
 pub use letters::{ReliableFrameHead, ReliableFrameReceiver, ReliableFrameSender};
 pub use purpose::{BytesByPurpose, TrafficPurpose};
 pub use rebalance::{GroupMemberLoad, GroupRebalanceMessage};
+use rumormq_gossip::IncarnationId;
+use rumormq_router::GroupMemberSelector;
 pub use share_reports::{SharedDeliveryReport, SharedDeliveryReportAck, SharedDeliveryReportOutbox};
 
 /// Returns the number that identifies an incarnation as the origin of publishes. It is the same on all nodes (FNV-1a).

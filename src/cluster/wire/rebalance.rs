@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
+use rumormq_mqtt::topic::SubscriptionFilter;
 use serde::{Deserialize, Serialize};
-
-use crate::topic::SubscriptionFilter;
 
 /// The body of [`REBALANCE`](super::kind::REBALANCE). It may be lost, and the question is repeated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,9 +4,8 @@
 use std::collections::VecDeque;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_mqtt::message::SharedDeliveryOutcome;
 use serde::{Deserialize, Serialize};
-
-use crate::message::SharedDeliveryOutcome;
 
 /// The maximum number of reports that one origin has not confirmed. Beyond that the oldest are forgotten. The
 /// origin then keeps its copy for longer, and may choose another member for the message when this node is gone.

@@ -1,7 +1,8 @@
 //! Checks the settings `urgent` and `latest_only`.
 
+use rumormq_mqtt::topic::TopicFilter;
+
 use crate::config::{Config, ConfigError, Origin};
-use crate::topic::TopicFilter;
 
 /// The most filters of either setting. Each publish is matched against all of them.
 const TOPIC_CLASS_FILTERS_MAX: usize = 100;

@@ -5,6 +5,13 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use bytes::BytesMut;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{
+    ConnAck, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode,
+};
+use rumormq_router::observation::trace::{self, Happening};
+use rumormq_session::outbox::Outbox;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::{
@@ -15,15 +22,8 @@ use crate::broker::client::{BrokerCloseReason, write_out};
 use crate::broker::connection::{ClientConnection, PacketCloseReason};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{ConnectionEnding, DisconnectReason, Disconnected};
-use crate::codec;
-use crate::codec::packet::{
-    ConnAck, Disconnect, Packet, Properties, PropertySet, ProtocolVersion, ReasonCode,
-};
-use crate::machine::clock;
 use crate::net::stop::{ConnectRefusal, ReadStopReason};
 use crate::net::transport::ClientTransport;
-use crate::observation::trace::{self, Happening};
-use crate::session::outbox::Outbox;
 
 /// Time for sending the last packets.
 const CLOSE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);

@@ -3,6 +3,9 @@
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
+use rumormq_machine::clock;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Connect, ProtocolVersion, ReasonCode};
 use tokio::io::{AsyncRead, ReadBuf};
 
 use super::{ConnectionPhase, ConnectionTask, NEVER, OpenConnectionState, READ, try_write};
@@ -12,10 +15,6 @@ use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{
     AcceptedConnection, ConnectProgress, ConnectRefused, ConnectRequest, asks_for_compression,
 };
-use crate::codec;
-use crate::codec::packet::{Connect, ProtocolVersion, ReasonCode};
-use crate::custody;
-use crate::machine::clock;
 use crate::net::pace::ConnectionRateLimits;
 use crate::net::stop::{ConnectRefusal, ReadStopReason};
 use crate::net::transport::ClientTransport;
@@ -56,7 +55,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         let max_packet_size = connect.properties.maximum_packet_size.map_or(u32::MAX, |size| size.get());
         let refused = |reason| ReadStopReason::Refused(ConnectRefusal { reason, version, max_packet_size });
         let is_going = self.broker.intake.is_redirecting()
-            || self.broker.context.phase() == custody::NodePhase::Stopping;
+            || self.broker.context.phase() == rumormq_custody::NodePhase::Stopping;
         if self.permit.admits_consumer && self.broker.sessions.has_backlog(connect.client_id) {
             self.permit.open();
         }
@@ -112,7 +111,7 @@ impl<T: ClientTransport> ConnectionTask<T> {
         let ConnectionPhase::Pending(pending) = &mut self.phase else { return Ok(()) };
         let version = pending.version();
         // A node that stops has closed its clients' connections, and soon stores nothing any more.
-        let progress = match self.broker.context.phase() == custody::NodePhase::Stopping {
+        let progress = match self.broker.context.phase() == rumormq_custody::NodePhase::Stopping {
             true => Poll::Ready(Err(ConnectRefused(self.broker.intake.reason_to_go(ReasonCode::ServerBusy)))),
             false => self.broker.connector.poll_connect(pending, cx, batch),
         };

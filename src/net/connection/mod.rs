@@ -13,6 +13,9 @@ use std::task::{Context, Poll};
 use std::time::{Duration, Instant};
 
 use bytes::BytesMut;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::{ProtocolVersion, ReasonCode};
+use rumormq_session::outbox::Outbox;
 use tokio::io::AsyncWrite;
 use tokio::time::Sleep;
 
@@ -26,9 +29,6 @@ use crate::broker::client::{Client, ConnectionSignal, OutputSourceConnection};
 use crate::broker::connection::{ClientConnection, PacketCloseReason, ReadPauseReason};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{Broker, ConnectionEnding, DisconnectReason, Limits, PendingConnect};
-use crate::codec::packet::{ProtocolVersion, ReasonCode};
-use crate::machine::clock;
-use crate::session::outbox::Outbox;
 
 /// A client's connection, from accept to close. It is a single future that is small while it is idle: the read buffer
 /// belongs to the thread, and the write buffer exists only while there is something to write.

@@ -6,13 +6,13 @@ use std::pin::{Pin, pin};
 use std::task::{Context, Poll};
 
 use bytes::{Buf, Bytes, BytesMut};
+use rumormq_mqtt::codec::packet::{Packet, ProtocolVersion, ReasonCode};
+use rumormq_mqtt::codec::{self, DecodeError, PlainAck};
 use tokio::io::{AsyncRead, AsyncReadExt, ReadBuf};
 
 use super::{ConnectionPhase, ConnectionTask, READ, READ_BUFFER, USUAL_READ_BYTES};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::{ConnectRefused, PendingConnect};
-use crate::codec::packet::{Packet, ProtocolVersion, ReasonCode};
-use crate::codec::{self, DecodeError, PlainAck};
 use crate::net::progress::IncomingPacketProgress;
 use crate::net::stop::ReadStopReason;
 use crate::net::transport::ClientTransport;

@@ -6,13 +6,13 @@ use std::task::{Context, Poll, ready};
 
 use bytes::Bytes;
 use futures_util::{Sink, Stream as _};
+use rumormq_machine::http_client::HTTP_USER_AGENT;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::tungstenite::{ClientRequestBuilder, Error, Message};
 use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 
 use super::WEBSOCKET_SENT_PAYLOAD_MAX;
-use crate::http_client::HTTP_USER_AGENT;
 use crate::net::packet_stream::Stream;
 
 /// A WebSocket to a broker.

@@ -24,12 +24,13 @@ use tokio_tungstenite::tungstenite::protocol::frame::FrameHeader;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::{Control, Data, OpCode};
 
 pub use self::client::WebSocketClient;
+use rumormq_machine::pki::revocation::VerifiedClientCertificate;
+use rumormq_session::outbox::VECTORED_WRITE_SLICES_MAX;
+
 use self::deframer::WebSocketDeframer;
 use super::opening_error::TransportHandshakeError;
 use super::origins::AllowedWebOrigins;
 use super::transport::ClientTransport;
-use crate::pki::revocation::VerifiedClientCertificate;
-use crate::session::outbox::VECTORED_WRITE_SLICES_MAX;
 
 /// Largest payload of a frame that is sent. Receivers may store a whole frame before they read it.
 const WEBSOCKET_SENT_PAYLOAD_MAX: usize = 1 << 20;

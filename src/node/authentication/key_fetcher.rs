@@ -3,13 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::jwt::{JwtKeys, RemoteJwtKeys};
+use rumormq_machine::backoff::Backoff;
+use rumormq_machine::http_client::{HttpClient, HttpRequestLimits, ServiceEndpoint};
+use rumormq_machine::spawn;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
-
-use crate::access::jwt::{JwtKeys, RemoteJwtKeys};
-use crate::backoff::Backoff;
-use crate::http_client::{HttpClient, HttpRequestLimits, ServiceEndpoint};
-use crate::machine::spawn;
 
 const JWKS_REQUEST_LIMITS: HttpRequestLimits =
     HttpRequestLimits { time: Duration::from_secs(10), length: 1 << 20 };

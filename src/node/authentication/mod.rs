@@ -5,14 +5,15 @@ mod key_fetcher;
 
 use std::sync::Arc;
 
+use rumormq_access::AccessConfig;
+use rumormq_access::callout::AuthnCallout;
+use rumormq_access::callout::actions::AuthzCalloutService;
+use rumormq_access::jwt::{JwtCheck, JwtConfig};
+use rumormq_access::team::SingleSignOnConfig;
+use rumormq_machine::http_client::{ServiceEndpoint, ServiceHeaders, ServiceUrl};
+
 use self::key_fetcher::JwksFetcher;
-use crate::access::AccessConfig;
-use crate::access::callout::AuthnCallout;
-use crate::access::callout::actions::AuthzCalloutService;
-use crate::access::jwt::{JwtCheck, JwtConfig};
 use crate::config::{ClientListener, Config};
-use crate::http_client::{ServiceEndpoint, ServiceHeaders, ServiceUrl};
-use crate::team::SingleSignOnConfig;
 
 /// The connections to the services in the current configuration.
 pub(super) struct AuthenticationServices {

@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock;
 
 use super::{ActiveConfig, ConfigApplier};
 use crate::bridge::ClusterConfigBridges;
 use crate::cluster::Cluster;
-use crate::machine::clock;
 
 /// The time between two decisions, and between two searches for the sessions of removed bridges.
 const BRIDGE_PLACEMENT_AND_SWEEP_EVERY: (Duration, Duration) =

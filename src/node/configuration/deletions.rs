@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use rumormq_machine::clock;
+use rumormq_machine::unit::Unit;
+use rumormq_storage::backlog::{Retention, RetentionConfigTable};
+
 use super::{CLUSTER_CONFIG_ERROR_LABEL, ConfigApplier};
-use crate::backlog::{Retention, RetentionConfigTable};
 use crate::config::{CommonConfig, Config};
-use crate::machine::clock;
-use crate::unit::Unit;
 
 type RetentionLimits = BTreeMap<(RetentionConfigTable, String), Retention>;
 

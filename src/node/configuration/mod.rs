@@ -15,6 +15,8 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 
 pub(super) use bridges::BridgePlacement;
+use rumormq_machine::spawn_blocking;
+
 use secret_policy::SecretSourcePolicy;
 
 use super::authentication::AuthenticationServices;
@@ -22,7 +24,6 @@ use super::{listeners, preflight};
 use crate::admin::Guard;
 use crate::broker::{Broker, ClusterConfigRevision};
 use crate::config::{BridgeConfig, CommonConfig, Config, ConfigError, LOSES_ACCESS_RULES, Origin};
-use crate::machine::spawn_blocking;
 use crate::sink::{SinkConfig, Sinks};
 
 /// The name of the cluster's text in errors.
@@ -235,7 +236,7 @@ impl ConfigApplier {
             }
         }
         if (&config.queue, &config.history) != (&former.config.queue, &former.config.history) {
-            self.broker.subscriptions.resubscribe_all_newly_declared(crate::machine::clock::now());
+            self.broker.subscriptions.resubscribe_all_newly_declared(rumormq_machine::clock::now());
         }
         if config.grant != former.config.grant && self.sinks.get().is_some() {
             crate::edge::apply_grants(&self.broker);

@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::ClusterKeys;
+use rumormq_machine::pki;
+use rumormq_machine::pki::revocation::RevokedCertificates;
+use rumormq_machine::spawn_blocking;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::admin::view::ReloadAnswer;
 use crate::cluster::network::link::{LinkTls, LinkTlsError};
 use crate::config::{Change, Config, ConfigError, Origin};
-use crate::machine::spawn_blocking;
 use crate::node::listeners::{ReadTls, TlsByListener};
 use crate::node::tls_files::TlsFilesInUse;
 use crate::node::{Node, ReloadError, StartError, keys, preflight};
-use crate::pki;
-use crate::pki::revocation::RevokedCertificates;
 
 impl Node {
     /// Returns the requests of `POST /api/v1/reload`, which the node refuses until this is called.

@@ -7,12 +7,12 @@ use std::fs::{self, Metadata};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path, PathBuf};
 
+use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_storage::store::COOKIE_FILE;
 use zeroize::Zeroizing;
 
 use crate::config::{AdminToken, BridgeConfig, Config, Cookie, SETTINGS, SecretSource, Sources, unquoted};
 use crate::sink::{SecretAccessPolicy, SecretUse, SinkSecretSource};
-use crate::store::COOKIE_FILE;
-use crate::text_file::{self, TextFileKind};
 
 /// The usual places for secrets, beside the credentials that systemd gives to the service.
 const DEFAULT_SECRET_DIRECTORIES: [&str; 2] = ["/etc/rumormq", "/run/secrets/rumormq"];

@@ -4,14 +4,14 @@ use std::collections::HashMap;
 use std::hash::BuildHasher;
 
 use bytes::Bytes;
-
-use super::pull::HistoryPull;
-use crate::broker::HistoryReader;
-use crate::history::{
+use rumormq_machine::{FastHasher, clock};
+use rumormq_storage::history::{
     CLOCK_LEAD_MICROS_MAX, FoundHistorySpan, HistoryPosition, HistoryRecord, RECORDS_LOST_MARKER,
     RECORDS_POSSIBLY_LOST_MARKER, SpanContent,
 };
-use crate::machine::{FastHasher, clock};
+
+use super::pull::HistoryPull;
+use crate::broker::HistoryReader;
 
 /// The most kibibytes of the newest records of all topics, for one subscription, and what each record adds to its own bytes.
 pub(super) const LAST_VALUES_KIB_MAX_AND_OVERHEAD: (usize, usize) = (128 << 10, 100);

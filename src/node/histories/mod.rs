@@ -1,4 +1,4 @@
-//! Reads [histories](crate::history) from all nodes, for subscribers and for the HTTP API.
+//! Reads [histories](rumormq_storage::history) from all nodes, for subscribers and for the HTTP API.
 
 mod last_values;
 mod pull;
@@ -10,15 +10,15 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 use std::time::Instant;
 
+use rumormq_custody::NodePhase;
 use rumormq_gossip::NodeName;
+use rumormq_storage::history::{HistoryScanAnswer, HistoryScanQuery};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat};
-use crate::custody::NodePhase;
-use crate::history::{HistoryScanAnswer, HistoryScanQuery};
 pub(super) use views::{local_history_views, sum};
 
 /// The most rounds of questions at a time. Other readers wait for their turn.

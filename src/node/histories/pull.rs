@@ -5,14 +5,15 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::{clock, spawn_blocking};
+use rumormq_mqtt::topic::TopicFilter;
+use rumormq_storage::history::{
+    HistoryAnswerMerge, HistoryConfig, HistoryPosition, HistoryScanAnswer, HistoryScanQuery, RecordSelection,
+};
+
 use super::{HistoryReadService, HistoryReply};
 use crate::admin::view::Missing;
 use crate::cluster::requests::NoResponseReason;
-use crate::history::{
-    HistoryAnswerMerge, HistoryConfig, HistoryPosition, HistoryScanAnswer, HistoryScanQuery, RecordSelection,
-};
-use crate::machine::{clock, spawn_blocking};
-use crate::topic::TopicFilter;
 
 /// The fewest and the most bytes that a node is asked for.
 const HISTORY_ANSWER_BYTES_RANGE: (usize, usize) = (8 << 10, 512 << 10);

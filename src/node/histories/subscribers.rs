@@ -4,6 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use rumormq_machine::spawn_in;
+use rumormq_storage::history::ReplayStart;
+use rumormq_storage::history::{FoundHistorySpan, History, HistoryCounts, HistoryPosition, RecordSelection};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -12,9 +15,6 @@ use super::HistoryReadService;
 use super::last_values::{LAST_VALUES_KIB_MAX_AND_OVERHEAD, LastValueSearch, NewestStampByTopic};
 use super::pull::HistoryPull;
 use crate::broker::{HistoryReader, ReplayOutcome};
-use crate::history::ReplayStart;
-use crate::history::{FoundHistorySpan, History, HistoryCounts, HistoryPosition, RecordSelection};
-use crate::machine::spawn_in;
 
 /// The time after which a reader that waits looks whether it has ended.
 const HISTORY_READER_END_CHECK_EVERY: Duration = Duration::from_millis(500);

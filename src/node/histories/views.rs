@@ -7,6 +7,12 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use rumormq_machine::clock;
+use rumormq_storage::history::{
+    CLOCK_LEAD_MICROS_MAX, FoundHistorySpan, HistoryConfig, HistoryPosition, HistoryRecord,
+    MICROS_PER_SECOND, RecordSelection, SpanContent,
+};
+use rumormq_storage::history::{RECORDS_LOST_MARKER, RECORDS_POSSIBLY_LOST_MARKER};
 
 use super::HistoryReadService;
 use super::pull::HistoryPull;
@@ -14,13 +20,6 @@ use crate::admin::view::GapView;
 use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
-use crate::history::{
-    CLOCK_LEAD_MICROS_MAX, FoundHistorySpan, HistoryConfig, HistoryPosition, HistoryRecord,
-    MICROS_PER_SECOND, RecordSelection, SpanContent,
-};
-use crate::history::{RECORDS_LOST_MARKER, RECORDS_POSSIBLY_LOST_MARKER};
-use crate::machine::clock;
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The time after which a page ends, and that after which a search for the newest records fails.
 const PAGE_AND_LAST_VALUES_TIMEOUTS: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(8));
@@ -33,8 +32,7 @@ const HISTORY_TRUNCATION_SHOWN_FOR: u64 = 3600 * MICROS_PER_SECOND;
 pub(in crate::node) fn local_history_views(broker: &Broker) -> Vec<RecordedHistoryView> {
     let (sizes, declared, now) =
         (broker.histories.sizes(), broker.router.histories(), broker.histories.now());
-    let names: BTreeSet<&String> =
-        sizes.keys().chain(declared.iter().map(|it| &it.config.name)).collect_set();
+    let names: BTreeSet<&String> = sizes.keys().chain(declared.iter().map(|it| &it.config.name)).collect();
     let view = |name: &String| {
         let (size, history) = (sizes.get(name).copied().unwrap_or_default(), broker.router.history(name));
         let (config, counts) = (history.as_ref().map(|it| &it.config), history.as_ref().map(|it| &it.counts));
@@ -192,7 +190,7 @@ impl HistoryReadService {
             (missing, through, span) = (pull.missing().collect(), from, span.saturating_mul(4));
         }
         let mut messages = Vec::from_iter(newest.into_values());
-        messages.small_code_sort_by_key(|it| it.at_us);
+        messages.sort_by_key(|it| it.at_us);
         let next =
             Some(through.max(floor)).filter(|it| *it > oldest).map(|it| next_page(&format!("{oldest}-{it}")));
         RecordsPage { messages, next, gaps: Vec::new(), missing }
@@ -293,7 +291,7 @@ fn advance_and_view_new_record(
         payload_size: payload.len(),
         payload: String::from_utf8_lossy(shown).into_owned(),
         payload_base64: str::from_utf8(payload).is_err().then(|| STANDARD.encode(shown)),
-        sparkplug: crate::sparkplug::sparkplug_json_for_display(topic.as_str(), payload, payload_max),
+        sparkplug: rumormq_rules::sparkplug::sparkplug_json_for_display(topic.as_str(), payload, payload_max),
         user_properties: properties
             .user_properties
             .iter()

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use rumormq_access::team::{AuditEntry, AuditThrottle};
+use rumormq_machine::clock;
 
 use crate::broker::ClusterTables;
-use crate::machine::clock;
-use crate::team::{AuditEntry, AuditThrottle};
 
 /// The target of the entries in the node's log. The log's own limits do not apply to it.
 #[doc(hidden)]

@@ -2,6 +2,12 @@
 
 use std::time::Instant;
 
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{Message, QueuedMessage};
+use rumormq_mqtt::topic::Topic;
+use rumormq_router::observation::trace::truncate_event_text;
+
 use crate::admin::view::{
     CheckedSubscription, ClientsPage, DiagnosisView, IncidentView, MessageView, RetainedMessagesView,
 };
@@ -9,12 +15,7 @@ use crate::admin::{FirstEntries, MAX_LIMIT, PageRange, RetainedTextSearch};
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::Cluster;
-use crate::codec::packet::QoS;
-use crate::machine::clock::{self, InstantWallConverter};
-use crate::message::{Message, QueuedMessage};
 use crate::node::clients::find;
-use crate::observation::trace::truncate_event_text;
-use crate::topic::Topic;
 
 /// The most subscriptions and waiting messages of a client that are shown, and the most bytes of a payload.
 const SHOWN_SUBSCRIPTIONS_MAX: usize = 200;
@@ -162,7 +163,7 @@ fn age_ms(taken_at: Option<Instant>, now: Instant) -> Option<u64> {
 
 fn message(topic: &str, qos: u8, payload: &[u8], payload_max: usize, age_ms: Option<u64>) -> MessageView {
     let beginning = String::from_utf8_lossy(&payload[..payload.len().min(payload_max)]).into_owned();
-    let sparkplug = crate::sparkplug::sparkplug_json_for_display(topic, payload, payload_max);
+    let sparkplug = rumormq_rules::sparkplug::sparkplug_json_for_display(topic, payload, payload_max);
     MessageView {
         topic: truncate_event_text(topic),
         qos,

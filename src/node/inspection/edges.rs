@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
+use rumormq_access::edge::edge_session_client_id;
+use rumormq_access::lane::EdgePriorityLane;
 use serde::{Deserialize, Serialize};
 
-use crate::access::edge::edge_session_client_id;
-use crate::access::lane::EdgePriorityLane;
 use crate::admin::view::{EdgeRequest, EdgeState, EdgeView};
 use crate::broker::{AddEdgeError, Broker, UnrevokedEdge};
 use crate::edge::{EdgeToken, last_report};

@@ -21,7 +21,6 @@ use crate::cluster::membership::ForwardStallReason;
 use crate::cluster::sites::SiteName;
 use crate::cluster::wire::TrafficPurpose;
 use crate::node::members::names::{NAMES_PER_SENTENCE_MAX, join_names};
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The age from which messages between live nodes are late, in seconds.
 pub(super) const INTER_NODE_LAG_WARNING_SECS: f64 = 5.0;
@@ -35,7 +34,7 @@ pub(super) struct MemberFacts {
     pub old: BTreeSet<NodeName>,
     /// The stopped members for which nothing waits.
     pub idle: BTreeSet<NodeName>,
-    pub unknown: Vec<crate::backlog::UnknownLoss>,
+    pub unknown: Vec<rumormq_storage::backlog::UnknownLoss>,
 }
 
 /// Returns one sentence about the cluster.
@@ -108,13 +107,13 @@ pub(super) fn collect_health_findings(
             advice,
         );
     }
-    found.all.small_code_sort_by_key(|finding| !finding.critical);
+    found.all.sort_by_key(|finding| !finding.critical);
     found.all
 }
 
 /// Adds a finding for each kind of fault that edges have, behind the other critical ones.
 pub(super) fn add_edge_findings(findings: &mut Vec<Finding>, edges: &[UnrevokedEdge]) {
-    for fault in edges.iter().filter_map(|edge| edge.fault).collect_set() {
+    for fault in edges.iter().filter_map(|edge| edge.fault).collect::<BTreeSet<_>>() {
         let names = join_names(edges.iter().filter(|edge| edge.fault == Some(fault)).map(|edge| &*edge.name));
         let advice = "See `rumormq edges`. Each edge node needs its own enrolment token, and each edge needs a [[grant]].";
         let text = format!("The edge {} needs an operator: {fault}.", names.unwrap_or_default());
@@ -138,7 +137,7 @@ pub(super) fn settings_differing_in_site<'a>(
             .into_iter()
             .map(|(value, nodes)| (value.to_owned(), nodes.into_iter().map(str::to_owned).collect()))
             .collect();
-        values.small_code_sort_by_key(|(_, nodes)| Reverse(nodes.len()));
+        values.sort_by_key(|(_, nodes)| Reverse(nodes.len()));
         Difference { setting: setting.to_owned(), values }
     };
     all.into_iter().filter(|(_, values)| values.len() > 1).map(difference).collect()
@@ -165,8 +164,7 @@ impl<'a> HealthFindings<'a> {
     }
 
     fn add_path_findings(&mut self) {
-        let nodes: BTreeMap<&str, &NodeOverview> =
-            self.view.nodes.iter().map(|it| (&*it.name, it)).collect_map();
+        let nodes: BTreeMap<&str, &NodeOverview> = self.view.nodes.iter().map(|it| (&*it.name, it)).collect();
         let live = |name: &str| nodes.get(name).copied().filter(|it| it.state < MemberState::Dead);
         let (mut from, mut to) = (BTreeSet::new(), BTreeSet::new());
         for (node, report) in self.view.nodes.iter().filter_map(|node| Some((node, node.report.as_ref()?))) {
@@ -190,7 +188,8 @@ impl<'a> HealthFindings<'a> {
             let has_cause = |cause: &String| cause == stall.label();
             let Some((_, from)) = self.sum(|it| it.stalled.values().any(has_cause).into()) else { continue };
             let stalled = self.reports().flat_map(|it| &it.stalled).filter(|(_, cause)| has_cause(cause));
-            let to = join_names(stalled.map(|(to, _)| &**to).collect_set().into_iter()).unwrap_or_default();
+            let to = join_names(stalled.map(|(to, _)| &**to).collect::<BTreeSet<_>>().into_iter())
+                .unwrap_or_default();
             let (entry, state, advice) = match stall {
                 ForwardStallReason::Blocked => (
                     guide::STUCK,
@@ -225,7 +224,7 @@ impl<'a> HealthFindings<'a> {
             let each = all.iter().filter_map(|(_, it)| it.bytes_per_second.get(purpose.label()).copied());
             (purpose, each.fold(0, u64::saturating_add))
         });
-        rates.small_code_sort_by_key(|(_, rate)| Reverse(*rate));
+        rates.sort_by_key(|(_, rate)| Reverse(*rate));
         let total = rates.iter().map(|(_, rate)| *rate).fold(0, u64::saturating_add);
         let shares = rates.iter().filter_map(|(purpose, rate)| {
             let percent = rate.saturating_mul(100) / total.max(1);
@@ -261,7 +260,7 @@ impl<'a> HealthFindings<'a> {
     }
 
     fn add_admission_findings(&mut self) {
-        let limits: BTreeSet<&String> = self.reports().filter_map(|it| it.refusing.as_ref()).collect_set();
+        let limits: BTreeSet<&String> = self.reports().filter_map(|it| it.refusing.as_ref()).collect();
         for limit in limits {
             let nodes = self.sum(|it| (it.refusing.as_ref() == Some(limit)).into()).unwrap_or_default().1;
             let advice = format!("Add a node, or raise {limit}.");
@@ -424,8 +423,7 @@ impl<'a> HealthFindings<'a> {
     }
 
     fn add_sink_and_bridge_findings(&mut self) {
-        let sinks: BTreeSet<&str> =
-            self.reports().flat_map(|it| &it.sinks).map(|sink| &*sink.name).collect_set();
+        let sinks: BTreeSet<&str> = self.reports().flat_map(|it| &it.sinks).map(|sink| &*sink.name).collect();
         for name in sinks {
             let parts = || {
                 self.view
@@ -475,7 +473,7 @@ impl<'a> HealthFindings<'a> {
     }
 
     fn add_config_findings(&mut self, revisions: &[Arc<ClusterConfigRevision>]) {
-        let faults: BTreeSet<&String> = self.reports().flat_map(|it| &it.faults).collect_set();
+        let faults: BTreeSet<&String> = self.reports().flat_map(|it| &it.faults).collect();
         for fault in faults {
             let nodes = self.sum(|it| it.faults.contains(fault).into()).unwrap_or_default().1;
             let advice = format!("Fix this there, and send SIGHUP: {fault}");

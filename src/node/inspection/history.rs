@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use rumormq_machine::clock;
+use rumormq_machine::spawn_blocking;
 
 use super::ConsoleInspector;
 use crate::admin::view::{NodeStats, Sample, TrafficView};
-use crate::machine::clock;
-use crate::machine::spawn_blocking;
 
 /// The time between two samples. All nodes take them at its multiples, so that they can be added up.
 const TRAFFIC_SAMPLE_INTERVAL_MS: u64 = 10_000;

@@ -20,14 +20,19 @@ pub(super) use self::audit::AuditWriter;
 use self::history::TrafficSampleHistory;
 use self::overview::NodeReportCache;
 pub(super) use self::overview::NodeReportResponse;
+use rumormq_access::Roles;
+use rumormq_access::explanation::{AccessAttempt, AccessExplanation, AccessRuleSource};
+use rumormq_access::team::{AuditEntry, OperatorsAndAuditLog, TeamEntry};
+use rumormq_machine::sensitive::RedactionAudience;
+use rumormq_machine::{clock, spawn_blocking};
+use rumormq_mqtt::topic::Topic;
+
 use super::configuration::{BridgePlacement, ConfigApplier};
 use super::histories::{self, HistoryReadService};
 use super::joining::{CookieRotationCoordinator, Cookies, Inviter};
 use super::requests::PurgeHistory;
 use super::requests::{GetEdges, GetHistories, InspectorRequest, split};
 use super::stats::NodeStatsCache;
-use crate::access::Roles;
-use crate::access::explanation::{AccessAttempt, AccessExplanation, AccessRuleSource};
 use crate::admin::view::PurgedHistoryView;
 use crate::admin::view::{BackupPage, RestoredView};
 use crate::admin::view::{
@@ -43,11 +48,7 @@ use crate::broker::{AddEdgeError, Broker, ClusterConfigRevision, UserEdit, UserE
 use crate::cluster::Cluster;
 use crate::cluster::requests::NoResponseReason;
 use crate::config::{JsonTable, RuleConfig};
-use crate::machine::{clock, spawn_blocking};
-use crate::sensitive::RedactionAudience;
 use crate::sink::{self, Sinks};
-use crate::team::{AuditEntry, OperatorsAndAuditLog, TeamEntry};
-use crate::topic::Topic;
 
 /// The parts of a node that the console looks into.
 pub(super) struct InspectedNodeParts {

@@ -7,6 +7,8 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
+use rumormq_machine::sensitive::{RedactionAudience, Sensitive};
+use rumormq_machine::{clock, spawn, spawn_blocking};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
@@ -16,11 +18,8 @@ use crate::admin::view::{
     OverviewView, PeerStats, WorkView,
 };
 use crate::cluster::transport::LinkConfigConflict;
-use crate::machine::{self, clock, spawn, spawn_blocking};
 use crate::node::members::{convergence, outside_state, sites, state_of, topology};
 use crate::node::requests::GetReport;
-use crate::sensitive::{RedactionAudience, Sensitive};
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The age from which a report is not shown.
 const NODE_REPORT_AGE_MAX: Duration = Duration::from_secs(20);
@@ -169,7 +168,7 @@ impl ConsoleInspector {
                 && peer.lag_ops == 0
                 && peer.oldest_seconds < 1.0
         };
-        stats.peers.small_code_sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
+        stats.peers.sort_by_key(|peer| (is_plain(peer), Reverse(peer.sent_total)));
         stats
             .peers
             .truncate(stats.peers.iter().filter(|peer| !is_plain(peer)).count() + REPORTED_HEALTHY_PEERS_MAX);
@@ -179,7 +178,7 @@ impl ConsoleInspector {
         let (usage, budget, share) = (blocks.usage(), blocks.budget(), |used: usize, budget: usize| {
             used as f64 / budget.max(1) as f64
         });
-        let lacks_files = stats.connections >= machine::client_sockets_max() as u64;
+        let lacks_files = stats.connections >= rumormq_machine::client_sockets_max() as u64;
         let is_full = stats.connections >= broker.context.limits().max_connections as u64;
         let declined =
             broker.storage.under_replicated_backlogs().into_iter().take(SHOWN_UNREPLICATED_BACKLOGS_MAX);
@@ -196,9 +195,11 @@ impl ConsoleInspector {
         let unconfirmed = cluster.sets.unconfirmed_changes().into_iter();
         NodeReport {
             convergence: Some(convergence::view_of_node(&known, clock::cluster_ms())),
-            unconfirmed_changes: unconfirmed.map(|(name, count)| (name.to_string(), count)).collect_map(),
-            processor_seconds: machine::processor_time().map(|time| time.as_secs_f64()),
-            memory_bytes: machine::resident_bytes().map(|bytes| bytes as u64),
+            unconfirmed_changes: unconfirmed
+                .map(|(name, count)| (name.to_string(), count))
+                .collect::<BTreeMap<_, _>>(),
+            processor_seconds: rumormq_machine::processor_time().map(|time| time.as_secs_f64()),
+            memory_bytes: rumormq_machine::resident_bytes().map(|bytes| bytes as u64),
             listeners: self
                 .node
                 .listeners
@@ -281,8 +282,10 @@ impl ConsoleInspector {
     fn assemble_overview(&self, audience: RedactionAudience) -> OverviewView {
         let (cluster, in_force) = (&self.node.cluster, self.node.configuration.in_force());
         let roster = cluster.context.roster();
-        let mut states =
-            roster.outside_sets().map(|name| (name.clone(), outside_state(&roster, name))).collect_map();
+        let mut states = roster
+            .outside_sets()
+            .map(|name| (name.clone(), outside_state(&roster, name)))
+            .collect::<BTreeMap<_, _>>();
         // The members are sorted by incarnation. A live one counts, or else the last.
         for member in cluster.sets.status(clock::now()).members {
             let state = states.entry(member.replica.name.clone()).or_insert(MemberState::Dead);
@@ -296,8 +299,12 @@ impl ConsoleInspector {
             answers.retain(|_, (at, _)| clock::since(*at) < NODE_REPORT_AGE_MAX);
             answers.clone()
         };
-        let mut addresses =
-            cluster.transport.known_peers().into_iter().map(|it| (it.name, it.address)).collect_map();
+        let mut addresses = cluster
+            .transport
+            .known_peers()
+            .into_iter()
+            .map(|it| (it.name, it.address))
+            .collect::<BTreeMap<_, _>>();
         addresses
             .insert(cluster.context.name_of_node().clone(), cluster.transport.locator.advertised().cluster);
         let (mut nodes, mut settings) = (Vec::new(), Vec::new());

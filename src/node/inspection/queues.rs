@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use rumormq_machine::clock;
 use serde::{Deserialize, Serialize};
 
 use super::{ConsoleInspector, clients};
@@ -11,9 +12,7 @@ use crate::admin::view::{
     JobView, PurgedQueueView, QueueActedView, QueueAction, QueueStateView, QueueStatesView, QueueView,
 };
 use crate::broker::{Broker, InspectedJob, QueueFilterAndLimits};
-use crate::machine::clock;
 use crate::node::requests::{ActOnQueue, GetQueues, PurgeQueue};
-use crate::thin::SmallCodeSort;
 
 /// The most jobs that are shown.
 const SHOWN_JOBS_MAX: usize = 20;
@@ -111,7 +110,7 @@ pub(super) async fn run_queue_action_on_cluster(
     let (nodes, missing) = inspector.ask_all(ActOnQueue { name, action }).await;
     let count = nodes.iter().map(|(_, acted)| acted.count).fold(0, u64::saturating_add);
     let mut jobs: Vec<_> = nodes.into_iter().flat_map(|(_, acted)| acted.jobs).collect();
-    jobs.small_code_sort_by_key(|job| Reverse(job.message.age_ms));
+    jobs.sort_by_key(|job| Reverse(job.message.age_ms));
     jobs.truncate(SHOWN_JOBS_MAX);
     Some(QueueActedView { count, jobs, missing })
 }

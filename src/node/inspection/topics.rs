@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
+
 use crate::admin::view::{ConsumerView, DeniedPublishView};
 use crate::broker::Broker;
-use crate::thin::SmallCodeSort;
-use crate::topic::{SubscriptionFilter, Topic, TopicFilter};
 
 /// The most denied publishes of an answer.
 const SHOWN_DENIED_PUBLISHES_MAX: usize = 10;
@@ -59,7 +59,7 @@ pub(super) fn denied_publishes(broker: &Broker, subscriptions: &[String]) -> Vec
             });
         }
     });
-    denied.small_code_sort_by_key(|denied| Reverse(denied.at_ms));
+    denied.sort_by_key(|denied| Reverse(denied.at_ms));
     denied.truncate(SHOWN_DENIED_PUBLISHES_MAX);
     denied
 }

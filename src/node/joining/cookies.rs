@@ -5,17 +5,17 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_access::token_text::digest;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
+use rumormq_machine::clock;
+use rumormq_machine::spawn;
+use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_storage::store::{COOKIE_FILE, DataDir, StoreError, StoredMembership};
 use serde::{Deserialize, Serialize};
 
 use super::rotation::OLD_COOKIE_IN_FLIGHT_WAIT;
-use crate::access::token_text::digest;
 use crate::cluster::Cluster;
 use crate::config::{Config, Sources, unquoted};
-use crate::machine::clock;
-use crate::machine::spawn;
-use crate::store::{COOKIE_FILE, DataDir, StoreError, StoredMembership};
-use crate::text_file::{self, TextFileKind};
 
 /// For this long after a step, a node takes no step of another coordinator.
 const COOKIE_COORDINATOR_LEASE: Duration = Duration::from_secs(30);

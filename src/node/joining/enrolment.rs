@@ -7,20 +7,20 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::token_text::{digest, new_secret};
 use rumormq_gossip::NodeName;
+use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_storage::store::{DataDir, JOIN_NONCE_FILE, StoreError, StoredIdentity, StoredMembership};
 
 use super::cookies::{CookieList, Cookies};
 use super::exchange::{JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
 use super::newcomer::set_access_decisions_aside;
 use super::redemption::{InvitationRedeemError, redeem};
-use crate::access::token_text::{digest, new_secret};
 use crate::cluster::network::addresses::MDNS_SEED;
 use crate::config::{Config, ConfigError, Origin};
 use crate::node::blocking::blocking;
 use crate::node::{StartError, identity_file};
-use crate::store::{DataDir, JOIN_NONCE_FILE, StoreError, StoredIdentity, StoredMembership};
-use crate::text_file::{self, TextFileKind};
 
 /// The values that a node starts with beside its settings.
 #[derive(Default)]

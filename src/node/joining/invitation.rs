@@ -1,8 +1,8 @@
 //! The text of an invitation: one line with all that a new node needs to find and to verify its cluster.
 
+use rumormq_access::token_text::{self, TokenTextError, digest};
 use serde::{Deserialize, Serialize};
 
-use crate::access::token_text::{self, TokenTextError, digest};
 use crate::config::HostPort;
 
 const INVITATION_PREFIX: &str = "rumormq-invitation-1.";

@@ -7,26 +7,25 @@ use std::time::{Duration, Instant};
 
 use ipnet::IpNet;
 use parking_lot::Mutex;
+use rumormq_access::single_user_network_of;
+use rumormq_access::token_text::digest;
 use rumormq_gossip::NodeName;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_machine::{SimulatedFuture, clock};
 
 use super::Cookies;
 use super::claims::InvitationClaims;
 use super::exchange::{Acceptance, JoinAnswer, JoinChannel, JoinHello, JoinRefusal, JoinRequest};
 use super::invitation::{INVITATION_ADDRESSES_MAX, Invitation};
-use crate::access::single_user_network_of;
-use crate::access::token_text::digest;
 use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, NewInvitationView};
 use crate::broker::{Broker, InvitationRecord};
 use crate::cluster::Cluster;
 use crate::cluster::network::link::Halves;
 use crate::cluster::requests::NoResponseReason;
 use crate::cluster::transport::InvitationHandler;
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::{SimulatedFuture, clock};
 use crate::node::blocking::blocking;
 use crate::node::configuration::ConfigApplier;
 use crate::node::requests::GetClaims;
-use crate::thin::SmallCodeSort;
 
 /// The most invitations that are remembered.
 const INVITATIONS_MAX: usize = 10_000;
@@ -159,7 +158,7 @@ impl Inviter {
         let mut addresses = vec![transport.locator.advertised().cluster];
         let own = transport.locator.book().own().to_vec();
         let mut peers = transport.known_peers();
-        peers.small_code_sort_by_key(|it| !live.contains(&it.name));
+        peers.sort_by_key(|it| !live.contains(&it.name));
         let own = own.iter().take(INVITATION_ADDRESSES_MAX / 2).map(ToString::to_string);
         for address in own.chain(peers.into_iter().map(|it| it.address)) {
             if addresses.len() < INVITATION_ADDRESSES_MAX && !addresses.contains(&address) {

@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
+use rumormq_storage::store::{DataDir, FsyncMode, StateFile, StoreError};
 use serde_json::json;
 
 use crate::broker::AccessDecisions;
-use crate::store::{DataDir, FsyncMode, StateFile, StoreError};
 
 /// The file with the users and bans, for `rumormq import backup`.
 const FORMER_USERS_FILE: &str = "before-joining.backup";

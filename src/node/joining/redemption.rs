@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
+use rumormq_machine::backoff::Backoff;
+use rumormq_machine::log_throttle::LogThrottle;
+use rumormq_machine::{clock, socket};
 
 use super::exchange::{JoinAnswer, JoinChannel, JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
-use crate::backoff::Backoff;
 use crate::cluster::network::link::UnauthenticatedConnection;
-use crate::log_throttle::LogThrottle;
-use crate::machine::{clock, socket};
 
 /// The longest time for a connection to open.
 const JOIN_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);

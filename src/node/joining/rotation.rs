@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_access::token_text::{digest, new_secret};
+
 use super::{CookieRotationStep, Cookies, Inviter};
-use crate::access::token_text::{digest, new_secret};
 use crate::admin::view::{Missing, RotatedCookieView};
 use crate::cluster::Cluster;
 use crate::node::blocking::blocking;

@@ -2,15 +2,15 @@
 //! module is pure.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use rumormq_gossip::NodeName;
+use rumormq_machine::unit::format_span;
 
 use super::names::join_names;
 use crate::admin::view::{ClusterState, ConvergedView, ConvergenceView, LagView};
 use crate::cluster::observe::{CONVERGENCE_PATIENCE, Convergence, RECENT_CONVERGENCES_MAX};
 use crate::cluster::sets::REPLICATED_SET_SPECS;
-use crate::thin::{CollectBTree, SmallCodeSort};
-use crate::unit::format_span;
 
 /// The most lags that a view has.
 const SHOWN_LAGS_MAX: usize = 32;
@@ -52,7 +52,7 @@ pub(in crate::node) fn view_of_cluster(
     let all = || others.iter().copied().chain([own]);
     let state = all().map(|it| it.state).fold(own.state, Ord::max);
     let mut worst = Vec::from_iter(all().filter(|it| it.state == state));
-    worst.small_code_sort_by(|one, other| one.seconds.total_cmp(&other.seconds));
+    worst.sort_by(|one, other| one.seconds.total_cmp(&other.seconds));
     // The first node with trouble begins it, and the last one ends it.
     let ConvergenceView { seconds, since_ms, .. } =
         *worst[if state == ClusterState::Converged { 0 } else { worst.len() - 1 }];
@@ -65,7 +65,12 @@ pub(in crate::node) fn view_of_cluster(
         seconds,
         since_ms,
         text: String::new(),
-        unreachable: all().flat_map(|it| &it.unreachable).collect_set().into_iter().cloned().collect(),
+        unreachable: all()
+            .flat_map(|it| &it.unreachable)
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .cloned()
+            .collect(),
         stopped: own.stopped.clone(),
         unanswered,
         lags: merge_lags(all().flat_map(|it| &it.lags)),
@@ -78,9 +83,9 @@ pub(in crate::node) fn view_of_cluster(
 fn merge_lags<'a>(reported: impl Iterator<Item = &'a LagView>) -> Vec<LagView> {
     let mut lags = Vec::from_iter(reported.cloned());
     let lane = |it: &LagView| (it.node.clone(), it.origin.clone(), it.table.clone());
-    lags.small_code_sort_by_key(|it| (lane(it), it.changes));
+    lags.sort_by_key(|it| (lane(it), it.changes));
     lags.dedup_by(|one, other| lane(one) == lane(other));
-    lags.small_code_sort_by_key(|it| Reverse((it.seconds as u64, it.changes)));
+    lags.sort_by_key(|it| Reverse((it.seconds as u64, it.changes)));
     lags.truncate(SHOWN_LAGS_MAX);
     lags
 }
@@ -88,7 +93,7 @@ fn merge_lags<'a>(reported: impl Iterator<Item = &'a LagView>) -> Vec<LagView> {
 /// Returns the convergences of the cluster, the newest first. The records of nodes that overlap in time are one.
 fn merge_convergences<'a>(recorded: impl Iterator<Item = &'a ConvergedView>) -> Vec<ConvergedView> {
     let mut all = Vec::from_iter(recorded.cloned());
-    all.small_code_sort_by_key(|it| Reverse(it.ended_ms));
+    all.sort_by_key(|it| Reverse(it.ended_ms));
     all.dedup_by(|earlier, later| {
         let gap = (later.ended_ms - earlier.ended_ms) as f64 / 1e3 - later.seconds;
         let is_same = gap < CONVERGENCE_PATIENCE.as_secs_f64();

@@ -4,8 +4,6 @@ use std::collections::BTreeMap;
 
 use rumormq_gossip::NodeName;
 
-use crate::thin::{CollectBTree, SmallCodeSort};
-
 /// The most names in a sentence.
 pub(in crate::node) const NAMES_PER_SENTENCE_MAX: usize = 3;
 /// The most names in the label of a metric.
@@ -37,7 +35,10 @@ impl<'a> DisplayNames<'a> {
         let mut uses = BTreeMap::<&str, usize>::new();
         members.iter().for_each(|name| *uses.entry(shorten(name.as_str())).or_default() += 1);
         let shown = |name: &'a NodeName| Some(shorten(name.as_str())).filter(|it| uses[it] == 1);
-        let names = members.iter().map(|name| (*name, shown(name).unwrap_or(name.as_str()))).collect_map();
+        let names = members
+            .iter()
+            .map(|name| (*name, shown(name).unwrap_or(name.as_str())))
+            .collect::<BTreeMap<_, _>>();
         let first = names.values().next().copied().unwrap_or_default();
         // A number stays whole: `node10` and `node11` become `10` and `11`.
         let is_prefix = |end: &usize| {
@@ -64,7 +65,7 @@ impl<'a> DisplayNames<'a> {
     /// Returns the first names of these members, for a label.
     pub fn list<'b>(&self, members: impl Iterator<Item = &'b NodeName>) -> String {
         let mut names = Vec::from_iter(members.map(|it| self.get(it)));
-        names.small_code_sort_by_key(|name| {
+        names.sort_by_key(|name| {
             let words = name.trim_end_matches(|it: char| it.is_ascii_digit());
             (words, name.len(), *name)
         });

@@ -27,7 +27,7 @@ pub async fn sites_view_summed_over_site(cluster: &Cluster) -> SitesView {
 
 /// Returns the sites, with the numbers of this node alone.
 pub fn sites_view_of_this_node(cluster: &Cluster) -> SitesView {
-    let members = std::cell::LazyCell::new(|| cluster.sets.status(crate::machine::clock::now()).members);
+    let members = std::cell::LazyCell::new(|| cluster.sets.status(rumormq_machine::clock::now()).members);
     let distant =
         cluster.context.distant_peers(|name| members.iter().rfind(|it| it.replica.name == *name)?.rtt);
     SitesView {

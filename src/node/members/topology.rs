@@ -9,7 +9,6 @@ use crate::admin::view::{BottleneckView, LinkView, PathView};
 use crate::cluster::network::link_state::PathStatus;
 use crate::cluster::wire::TrafficPurpose;
 use crate::cluster::{Cluster, ClusterStatus};
-use crate::thin::{CollectBTree, SmallCodeSort};
 
 /// The path to each other live member, or `None` if there is none.
 pub(in crate::node) type MemberPaths = BTreeMap<NodeName, Option<PathStatus>>;
@@ -33,7 +32,7 @@ pub(in crate::node) fn most_congested_link(cluster: &Cluster, now: Instant) -> O
     Some(BottleneckView {
         to: to.to_string(),
         delay_ms: most_congested_link.delay.as_millis() as u64,
-        bytes_per_second: purposes.zip(most_congested_link.rates.0).collect_map(),
+        bytes_per_second: purposes.zip(most_congested_link.rates.0).collect::<BTreeMap<_, _>>(),
     })
 }
 
@@ -45,7 +44,9 @@ pub(in crate::node) fn stalls(
     now: Instant,
 ) -> BTreeMap<String, String> {
     let cause = |name| cluster.context.peer(name)?.forward_stall_reason(patience, now);
-    live.keys().filter_map(|name| Some((name.to_string(), cause(name)?.label().to_owned()))).collect_map()
+    live.keys()
+        .filter_map(|name| Some((name.to_string(), cause(name)?.label().to_owned())))
+        .collect::<BTreeMap<_, _>>()
 }
 
 /// Returns the paths that exist.
@@ -60,7 +61,7 @@ pub(in crate::node) fn path_views(paths: &MemberPaths) -> impl Iterator<Item = P
 /// Returns this node's links, sorted by their other end.
 pub(in crate::node) fn links(cluster: &Cluster) -> Vec<LinkView> {
     let mut links = cluster.context.link_statuses();
-    links.small_code_sort_by(|one, other| one.peer.cmp(&other.peer));
+    links.sort_by(|one, other| one.peer.cmp(&other.peer));
     let views = links.into_iter().map(|link| LinkView {
         from: cluster.context.name_of_node().to_string(),
         to: link.peer.name.to_string(),

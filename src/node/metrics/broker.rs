@@ -1,9 +1,10 @@
 //! Metrics of the clients' data on this node.
 
+use rumormq_router::observation::trace::Tracer;
+use rumormq_storage::backlog::BlockStore;
+
 use super::page::MetricsPage;
-use crate::backlog::BlockStore;
 use crate::broker::BrokerGauges;
-use crate::observation::trace::Tracer;
 
 impl MetricsPage {
     pub fn broker(&mut self, census: &BrokerGauges) {

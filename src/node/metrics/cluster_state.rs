@@ -1,16 +1,17 @@
 //! Metrics of the cluster's state, as this node knows it: converged, catching up or partitioned.
 
+use std::collections::BTreeSet;
+
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock;
 
 use super::page::MetricsPage;
 use crate::admin::view::{ClusterState, LagView};
 use crate::cluster::ClusterContext;
 use crate::cluster::observe::Convergence;
-use crate::machine::clock;
 use crate::node::members::convergence::view_of_node;
 use crate::node::members::names::DisplayNames;
 use crate::node::members::topology::MemberPaths;
-use crate::thin::CollectBTree;
 
 impl MetricsPage {
     pub fn cluster_state(&mut self, known: &Convergence) {
@@ -49,10 +50,10 @@ impl MetricsPage {
     pub fn member_reach(&mut self, context: &ClusterContext, known: &Convergence, paths: &MemberPaths) {
         let me = context.name_of_node();
         let members = paths.keys().chain(&known.unreachable).chain(&known.stopped).chain([me]);
-        let members = Vec::from_iter(members.collect_set());
+        let members = Vec::from_iter(members.collect::<BTreeSet<_>>());
         let names = DisplayNames::of(&members);
         let own_lags = known.lags.iter().filter(|it| it.lane.node.name == *me);
-        let origins = own_lags.map(|it| &it.lane.origin.name).collect_set();
+        let origins = own_lags.map(|it| &it.lane.origin.name).collect::<BTreeSet<_>>();
         let reach = |member: &NodeName| match paths.get(member) {
             _ if member == me => Some(0.0),
             _ if known.unreachable.contains(member) => Some(5.0),

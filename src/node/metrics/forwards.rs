@@ -2,8 +2,9 @@
 
 use std::time::Instant;
 
+use rumormq_storage::backlog::BacklogSize;
+
 use super::page::MetricsPage;
-use crate::backlog::BacklogSize;
 use crate::cluster::{Cluster, Peer};
 
 impl MetricsPage {

@@ -1,5 +1,6 @@
 //! Lets Prometheus scrape all members through one node.
 
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::Duration;
 
@@ -10,7 +11,6 @@ use serde_bytes::ByteBuf;
 use crate::admin::view::TargetGroup;
 use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, NoResponseReason, RequestClass, RequestFormat};
-use crate::thin::CollectBTree;
 
 /// The most bytes of a page.
 const METRICS_PAGE_BYTES_MAX: u64 = 64 << 20;
@@ -64,7 +64,12 @@ pub(in crate::node) fn targets(cluster: &Cluster) -> Vec<TargetGroup> {
     let (me, advertised) = (cluster.context.name_of_node(), cluster.transport.locator.advertised());
     let mut members = cluster.sets.http_addresses();
     members.extend(cluster.context.roster().outside_sets().map(|name| (name.clone(), None)));
-    let hosts = cluster.transport.known_peers().into_iter().map(|it| (it.name, it.address)).collect_map();
+    let hosts = cluster
+        .transport
+        .known_peers()
+        .into_iter()
+        .map(|it| (it.name, it.address))
+        .collect::<BTreeMap<_, _>>();
     // An address is its own if no other machine can have it. This must not depend on whether the member is alive.
     let is_own = |name: &NodeName, address: &str| match is_loopback(address) {
         true => hosts.get(name).is_some_and(|it| is_loopback(it)),
@@ -85,8 +90,10 @@ pub(in crate::node) fn targets(cluster: &Cluster) -> Vec<TargetGroup> {
                 ("instance", address.as_deref().unwrap_or(name.as_str())),
             ]);
         }
-        let labels =
-            labels.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect_map();
+        let labels = labels
+            .into_iter()
+            .map(|(name, value)| (name.to_owned(), value.to_owned()))
+            .collect::<BTreeMap<_, _>>();
         TargetGroup { targets: Vec::from_iter(direct.or(advertised.http.as_ref()).cloned()), labels }
     };
     members.into_iter().map(group).collect()

@@ -3,10 +3,11 @@
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
+use rumormq_storage::history::HistoryCounts;
+
 use super::page::MetricsPage;
 use crate::admin::view::RecordedHistoryView;
 use crate::broker::Broker;
-use crate::history::HistoryCounts;
 use crate::node::histories;
 
 type HistoryCounterSpec = (&'static str, &'static str, fn(&HistoryCounts) -> &AtomicU64);

@@ -77,7 +77,7 @@ impl MetricsPage {
         self.gauge(
             "clock_offset_seconds",
             help,
-            (crate::machine::clock::wall_offset_us() / 1000) as f64 / 1e3,
+            (rumormq_machine::clock::wall_offset_us() / 1000) as f64 / 1e3,
         );
         let skews = cluster.context.clock_skews();
         self.gauges(

@@ -21,6 +21,8 @@ mod topology;
 
 use std::collections::BTreeMap;
 
+use rumormq_machine::clock;
+
 use page::MetricsPage;
 use parking_lot::Mutex;
 use prometheus::TextEncoder;
@@ -32,7 +34,6 @@ use super::tls_files::TlsFilesInUse;
 use crate::admin::view::SinksView;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
-use crate::machine::clock;
 
 /// Returns all metrics in the text format of Prometheus. `agreed` has the settings that should be the same in a site, and
 /// `faults` counts the parts of the cluster's configuration that do not work.

@@ -6,9 +6,8 @@ use std::time::{Duration, UNIX_EPOCH};
 use prometheus::core::Collector;
 use prometheus::process_collector::ProcessCollector;
 use prometheus::proto::{Gauge, MetricFamily};
+use rumormq_machine::clock;
 use rustix::time::{ClockId, clock_gettime};
-
-use crate::machine::clock;
 
 /// Number of time units in `/proc/PID/stat` in a second.
 const PROC_STAT_TICKS_PER_SECOND: f64 = 100.0;

@@ -4,6 +4,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, NodeName};
+use rumormq_mqtt::topic::Topic;
+use rumormq_storage::store::StoredIdentity;
 
 use super::super::{OwnAddresses, cluster_config};
 use super::render_prometheus_metrics;
@@ -12,8 +14,6 @@ use crate::cluster::Cluster;
 use crate::cluster::network::addresses::OwnAddressSettings;
 use crate::cluster::network::link::AdvertisedAddresses;
 use crate::config::Config;
-use crate::store::StoredIdentity;
-use crate::topic::Topic;
 
 /// Run this in a release build, on one core: `cargo test --release --lib a_scrape -- --ignored --nocapture`.
 #[test]

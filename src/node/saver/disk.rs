@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prometheus::IntCounter;
+use rumormq_custody::saver::{DISK_HANGS_AFTER, DiskJob, DiskState};
+use rumormq_machine::{BlockingTask, spawn_blocking};
+use rumormq_storage::store::{StateFile, StoreChanges, StoreError};
 
 use crate::broker::Broker;
-use crate::custody::saver::{DISK_HANGS_AFTER, DiskJob, DiskState};
-use crate::machine::{BlockingTask, spawn_blocking};
 use crate::node::blocking::blocking;
-use crate::store::{StateFile, StoreChanges, StoreError};
 
 /// The state file, with the changes that are not written yet.
 pub(super) struct DiskWriter {

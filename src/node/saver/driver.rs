@@ -4,6 +4,13 @@ use std::future::pending;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::saver::{
+    BatchChangesForKeeper, DeferredChanges, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState,
+    SaveProgress, SaveTracker, SyncPolicy,
+};
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_machine::{clock, spawn};
+use rumormq_storage::store::StoreChanges;
 use tokio::sync::{mpsc, oneshot};
 
 use super::disk::{DiskJobResult, DiskWriter};
@@ -16,13 +23,6 @@ use crate::cluster::activity::{PeriodicWorkWatch, report_missed_wakeup};
 use crate::cluster::observe::LongWorkKind;
 use crate::cluster::replicas::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use crate::cluster::{Cluster, wakeups};
-use crate::custody::saver::{
-    BatchChangesForKeeper, DeferredChanges, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState,
-    SaveProgress, SaveTracker, SyncPolicy,
-};
-use crate::machine::clock::InstantWallConverter;
-use crate::machine::{clock, spawn};
-use crate::store::StoreChanges;
 
 /// The time between two syncs of the data directory. Changes for which nothing waits are collected before each.
 const DATA_DIR_SYNC_EVERY: Duration = Duration::from_millis(50);

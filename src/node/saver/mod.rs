@@ -1,6 +1,6 @@
 //! Collects the broker's changes and stores them: in the data directory, and on another node that has a replica.
 //!
-//! [`custody::saver`](crate::custody::saver) decides. `driver` feeds it, and `disk` runs its jobs.
+//! [`custody::saver`](rumormq_custody::saver) decides. `driver` feeds it, and `disk` runs its jobs.
 
 mod disk;
 mod driver;
@@ -10,20 +10,22 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use prometheus::IntCounter;
+use rumormq_custody::ProgressDeadline;
+use rumormq_custody::saver::SyncPolicy;
+use rumormq_machine::{clock, spawn};
+use rumormq_storage::backlog::{
+    BacklogBudget, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason,
+};
+use rumormq_storage::store::{DataDir, Fsync, FsyncMode, StateFile, StoreError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use super::budget::with_default_disk_budget;
 use super::configuration::ConfigApplier;
-use crate::backlog::{BacklogBudget, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::broker::Broker;
 use crate::cluster::Cluster;
 use crate::cluster::replicas::ReplicaScope;
-use crate::custody::ProgressDeadline;
-use crate::custody::saver::SyncPolicy;
-use crate::machine::{clock, spawn};
-use crate::store::{DataDir, Fsync, FsyncMode, StateFile, StoreError};
 use disk::DiskWriter;
 use driver::PersistenceDriver;
 pub(super) use unsynced_mark::UnsyncedMark;

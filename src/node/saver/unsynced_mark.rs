@@ -1,4 +1,4 @@
-//! Shares the state of the [mark](crate::custody::saver::SyncPolicy) in the file `identity` between the saver, which
+//! Shares the state of the [mark](rumormq_custody::saver::SyncPolicy) in the file `identity` between the saver, which
 //! wants it, and the task that writes that file.
 
 use parking_lot::Mutex;

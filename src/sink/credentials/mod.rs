@@ -20,9 +20,9 @@ pub(super) use self::redaction::SecretRedactor;
 pub(super) use self::reference::{
     ResolvedSecretReferences, URL_ESCAPED_CHARS, replace_references, secret_references_in,
 };
-use crate::http_client::ServiceHeaders;
-use crate::pki::{self, ServerCheck};
-use crate::text_file::{self, TextFileKind};
+use rumormq_machine::http_client::ServiceHeaders;
+use rumormq_machine::pki::{self, ServerCheck};
+use rumormq_machine::text_file::{self, TextFileKind};
 
 /// The places of a sink's secrets and certificates.
 #[derive(Clone)]

@@ -7,7 +7,6 @@ use percent_encoding::utf8_percent_encode;
 use zeroize::Zeroizing;
 
 use super::URL_ESCAPED_CHARS;
-use crate::thin::SmallCodeSort;
 
 /// The fewest bytes of a secret that is hidden. A shorter one would be found in any text, and be given away by that.
 const REDACTED_SECRET_LEN_MIN: usize = 4;
@@ -29,7 +28,7 @@ impl SecretRedactor {
         };
         let mut all: Vec<_> =
             secrets.filter(|secret| secret.len() >= REDACTED_SECRET_LEN_MIN).flat_map(forms).collect();
-        all.small_code_sort_by_key(|form| Reverse(form.len()));
+        all.sort_by_key(|form| Reverse(form.len()));
         all.dedup();
         SecretRedactor(all.into())
     }

@@ -23,11 +23,12 @@ mod tests;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
+use rumormq_machine::sensitive::Sensitive;
+use rumormq_machine::suspicion::{CHEAP_RETRY_BACKOFF, ItemFailureCount};
+
 use self::batch_size::{SUSPECTED_BATCH_TIMEOUT_MIN, SinkBatchRowLimit};
 use self::case::{FailedRow, GoodRowSearch};
 use super::writing::{TargetUnavailable, WriteAttemptOutcome, WriteFailure, WriteFailureBlame, WritePurpose};
-use crate::sensitive::Sensitive;
-use crate::suspicion::{CHEAP_RETRY_BACKOFF, ItemFailureCount};
 
 /// The longest pause that a target may ask for.
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);

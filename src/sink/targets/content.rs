@@ -2,8 +2,9 @@
 
 use std::borrow::Cow;
 
+use rumormq_rules::{Row, RowTemplate, RuleFailure};
+
 use super::times::with_time_fields_as_rfc3339;
-use crate::rules::{Row, RowTemplate, RuleFailure};
 use crate::sink::keys::ContentKeys;
 
 /// The keys `value` and `times` of a sink.

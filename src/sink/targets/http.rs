@@ -3,11 +3,11 @@
 use hyper::header::{CONTENT_TYPE, HeaderName, HeaderValue};
 use hyper::{HeaderMap, Method};
 use percent_encoding::percent_encode;
+use rumormq_machine::http_client::ServiceUrl;
+use rumormq_rules::{Row, RowId, RowTemplate, RuleFailure};
 
 use super::content::SinkPayloadFormat;
 use super::service::{HttpErrorResponse, SinkHttpService, check_url};
-use crate::http_client::ServiceUrl;
-use crate::rules::{Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::config::parse_keyword_or_first;
 use crate::sink::credentials::{SinkSecrets, URL_ESCAPED_CHARS, replace_references};

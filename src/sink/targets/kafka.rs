@@ -14,13 +14,13 @@ use krafka::auth::{AuthConfig, TlsConfig};
 use krafka::error::ErrorCode;
 use krafka::producer::{Acks, Producer, murmur2};
 use krafka::{CloseOptions, Compression, Kafka, KrafkaError, Record};
+use rumormq_machine::pki::{PkiFileError, files};
+use rumormq_machine::spawn_blocking;
+use rumormq_rules::{ROW_BYTES_MAX, Row, RowId, RowTemplate, RuleFailure};
 use tokio_rustls::rustls::pki_types::PrivateKeyDer;
 
 use super::content::SinkPayloadFormat;
 use super::http::constant_headers;
-use crate::machine::spawn_blocking;
-use crate::pki::{PkiFileError, files};
-use crate::rules::{ROW_BYTES_MAX, Row, RowId, RowTemplate, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::config::parse_keyword_or_first;
 use crate::sink::credentials::{SinkCredentials, SinkSecrets};

@@ -14,13 +14,14 @@ mod times;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_machine::spawn_blocking;
+use rumormq_rules::Row;
+
 use super::SinkConfig;
 use super::credentials::SinkSecrets;
 use super::keys::SinkTable;
 use super::writing::{TargetUnavailable, WriteAttemptOutcome, WritePurpose, write_rows_until_failure};
 use crate::broker::Broker;
-use crate::machine::spawn_blocking;
-use crate::rules::Row;
 
 /// The target of a sink.
 #[derive(Clone)]

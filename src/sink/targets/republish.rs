@@ -4,22 +4,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use percent_encoding::percent_encode_byte;
+use rumormq_machine::clock;
+use rumormq_mqtt::codec::packet::PropertySet;
+use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::message::{ApplicationMessage, Message};
+use rumormq_mqtt::topic::{Topic, discouraged_character};
+use rumormq_rules::{
+    EVENT_RULE_USER_PROPERTY, Row, RowOrigin, RowTemplate, RuleFailure, RulePublishProperties,
+};
 
 use super::content::SinkPayloadFormat;
 use crate::broker::{Broker, DetailedPublishError, Unpublished};
-use crate::codec::packet::PropertySet;
-use crate::codec::packet::QoS;
-use crate::machine::clock;
-use crate::message::{ApplicationMessage, Message};
-use crate::rules::{
-    EVENT_RULE_USER_PROPERTY, Row, RowOrigin, RowTemplate, RuleFailure, RulePublishProperties,
-};
 use crate::sink::config::check_topic;
 use crate::sink::keys::{ContentKeys, RepublishKeys};
 use crate::sink::writing::{
     SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WriteFailureBlame, WritePurpose,
 };
-use crate::topic::{Topic, discouraged_character};
 
 /// The most messages of one turn.
 const REPUBLISH_BATCH_MAX: usize = 256;

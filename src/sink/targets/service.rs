@@ -5,10 +5,10 @@ use std::time::Duration;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use hyper::header::{AUTHORIZATION, RETRY_AFTER};
 use hyper::{HeaderMap, Method};
+use rumormq_machine::clock;
+use rumormq_machine::http_client::{HttpClient, HttpError, ServerConnector, ServiceUrl, read_body};
+use rumormq_machine::sensitive::Sensitive;
 
-use crate::http_client::{HttpClient, HttpError, ServerConnector, ServiceUrl, read_body};
-use crate::machine::clock;
-use crate::sensitive::Sensitive;
 use crate::sink::SinkConfig;
 use crate::sink::credentials::{SecretRedactor, SinkSecrets};
 use crate::sink::keys::ServerKeys;

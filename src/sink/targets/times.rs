@@ -1,6 +1,6 @@
 //! The times in rows. All targets read them alike.
 
-use crate::rules::{ObjectFields, RuleFailure, Value, parse_rfc3339, rfc3339};
+use rumormq_rules::{ObjectFields, RuleFailure, Value, parse_rfc3339, rfc3339};
 
 /// The forms of a time, for errors.
 pub(super) const EXPECTED_TIME_FORMATS_HINT: &str = "a time in RFC 3339, or a number";

@@ -3,10 +3,10 @@
 use std::io::Write;
 use std::path::PathBuf;
 
-use rumormq::access::password::PasswordVerifier;
 use rumormq::admin::view::MemberState;
 use rumormq::codec::packet::{Connect, Packet, Properties, Publish, Will};
 use rumormq::topic::Topic;
+use rumormq_access::password::PasswordVerifier;
 use support::client::{Client, Q0, Q1, ack, lasting, options, publish, subscribe, tcp};
 use support::directory::Directory;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, start_cluster_with};

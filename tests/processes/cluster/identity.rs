@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use rumormq::admin::view::MemberState;
-use rumormq::store::{DataDir, FoundIdentity, StoredIdentity};
 use rumormq_gossip::Incarnation;
+use rumormq_storage::store::{DataDir, FoundIdentity, StoredIdentity};
 use support::client::Q1;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 

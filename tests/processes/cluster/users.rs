@@ -1,7 +1,7 @@
 //! Users that an operator adds on one node can log in on all.
 
-use rumormq::access::password::PasswordVerifier;
 use rumormq::codec::packet::Connect;
+use rumormq_access::password::PasswordVerifier;
 use serde_json::json;
 use support::client::{self, Client};
 use support::processes::{Process, await_converged, start_cluster_with};

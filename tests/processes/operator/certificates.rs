@@ -122,7 +122,8 @@ fn a_renewed_certificate_and_token_take_effect_by_themselves_and_no_connection_b
         .flag("--tls-key-file", &files.path("tls.key"))
         .start();
     let open = |authority: &Authority| {
-        let tls = rumormq::pki::client_config(Some(&authority.certificate()), None).expect("an authority");
+        let tls =
+            rumormq_machine::pki::client_config(Some(&authority.certificate()), None).expect("an authority");
         let mut tls = rustls::ClientConnection::new(tls.into(), "localhost".try_into().expect("a name"))
             .expect("a client");
         let mut stream = tcp(node.listener("mqtts"));

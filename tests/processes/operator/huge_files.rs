@@ -4,8 +4,8 @@ use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::process::{Command, Stdio};
 
-use rumormq::access::password::PasswordVerifier;
-use rumormq::text_file::TextFileKind;
+use rumormq_access::password::PasswordVerifier;
+use rumormq_machine::text_file::TextFileKind;
 use support::certificates::Authority;
 use support::directory::Directory;
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
 
 use rumormq::codec::packet::{Connect, Packet};
-use rumormq::pki::tls_cryptography;
+use rumormq_machine::pki::tls_cryptography;
 use support::client::{Client, Q1, connect, publish};
 use support::directory::Directory;
 use support::processes::{Launch, PATIENCE};

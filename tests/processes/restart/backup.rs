@@ -6,8 +6,8 @@ use std::process::{Command, Output, Stdio};
 use rumormq::admin::view::{BackupPage, Encoded, MemberState, RetainedBackup};
 use rumormq::broker::retained_backup;
 use rumormq::codec::packet::Packet;
-use rumormq::message::Message;
 use rumormq::topic::Topic;
+use rumormq_mqtt::message::Message;
 use support::client::{Client, Q0, Q1, Q2, connect, lasting, options, publish};
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, free_address};
 

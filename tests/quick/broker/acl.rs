@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use rumormq::access::AccessConfig;
-use rumormq::access::acl::Acl;
-use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password::file::PasswordFile;
 use rumormq::broker::{Extras, Limits};
 use rumormq::codec::packet::{Connect, Packet, Properties, Publish, QoS, Will};
 use rumormq::topic::Topic;
+use rumormq_access::AccessConfig;
+use rumormq_access::acl::Acl;
+use rumormq_access::password::PasswordVerifier;
+use rumormq_access::password::file::PasswordFile;
 use support::client::{Q0, Q1, Q2, V311, ack, connect, lasting, options, publish, subscribe};
 use support::node::Node;
 

@@ -8,12 +8,12 @@ use argon2::{Algorithm, Argon2, Params, PasswordHasher, Version};
 use rsasl::config::SASLConfig;
 use rsasl::mechname::Mechname;
 use rsasl::prelude::{SASLClient, Session};
-use rumormq::access::AccessConfig;
-use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password::file::PasswordFile;
-use rumormq::access::password::scram::ScramVerifier;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Auth, Connect, Packet, PropertySet, ReasonCode};
+use rumormq_access::AccessConfig;
+use rumormq_access::password::PasswordVerifier;
+use rumormq_access::password::file::PasswordFile;
+use rumormq_access::password::scram::ScramVerifier;
 use support::client::{Client, Q0, Q1, V311, V500, connect, lasting, options, publish, subscribe};
 use support::node::Node;
 

@@ -3,13 +3,13 @@
 use std::io::Write;
 use std::sync::Arc;
 
-use rumormq::access::AccessConfig;
-use rumormq::access::acl::Acl;
-use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password::file::PasswordFile;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Connect, Packet, Publish, Will};
 use rumormq::topic::Topic;
+use rumormq_access::AccessConfig;
+use rumormq_access::acl::Acl;
+use rumormq_access::password::PasswordVerifier;
+use rumormq_access::password::file::PasswordFile;
 use support::client::{Client, Q0, Q1, Q2, V311, connect, lasting, options, publish, subscribe, tcp};
 use support::node::Node;
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Packet, ProtocolVersion, Publish, QoS};
-use rumormq::session::SessionLimits;
+use rumormq_session::SessionLimits;
 use support::client::{Client, Q0, Q1, Q2, ack, options, publish};
 use support::node::Node;
 

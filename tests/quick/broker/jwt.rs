@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use rumormq::access::AccessConfig;
-use rumormq::access::acl::Acl;
-use rumormq::access::jwt::{JwtConfig, JwtKeys};
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Auth, Connect, Packet, Properties, PropertySet, ReasonCode, Will};
 use rumormq::topic::Topic;
+use rumormq_access::AccessConfig;
+use rumormq_access::acl::Acl;
+use rumormq_access::jwt::{JwtConfig, JwtKeys};
 use serde_json::{Value, json};
 use support::client::{Client, Q0, Q1, V311, V500, ack, connect, lasting, options, publish};
 use support::node::Node;

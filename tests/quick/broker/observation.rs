@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Packet, PropertySet, Publish};
-use rumormq::observation::trace::{Happening, Order, TraceEvent, TraceSelector};
+use rumormq_router::observation::trace::{Happening, Order, TraceEvent, TraceSelector};
 use support::client::{Q0, Q1, Q2, ack, connect, lasting, options, publish};
 use support::node::Node;
 

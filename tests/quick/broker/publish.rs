@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Connect, Packet, PropertySet, Publish, QoS};
-use rumormq::session::SessionLimits;
 use rumormq::topic::Topic;
+use rumormq_session::SessionLimits;
 use support::client::{Client, Q0, Q1, Q2, V311, V500, ack, connect, lasting, options, publish};
 use support::node::Node;
 

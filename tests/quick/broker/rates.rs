@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use rumormq::access::AccessConfig;
-use rumormq::access::password::PasswordVerifier;
-use rumormq::access::password::file::PasswordFile;
 use rumormq::broker::{Limits, ProcessLoadSample, RateLimits};
 use rumormq::codec::packet::{Connect, Packet};
+use rumormq_access::AccessConfig;
+use rumormq_access::password::PasswordVerifier;
+use rumormq_access::password::file::PasswordFile;
 use support::client::{Client, Q0, Q1, connect, options, publish};
 use support::node::Node;
 

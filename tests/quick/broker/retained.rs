@@ -6,8 +6,8 @@ use rumormq::broker::{BRIDGE_KEEP_ORDER_PROPERTY, Limits};
 use rumormq::codec::packet::{
     Connect, Packet, Properties, PropertySet, Publish, RetainHandling, SubscriptionOptions, Will,
 };
-use rumormq::session::SessionLimits;
 use rumormq::topic::Topic;
+use rumormq_session::SessionLimits;
 use support::client::{Client, Q0, Q1, Q2, ack, connect, lasting, options, publish, subscribe, subscribe_as};
 use support::node::Node;
 

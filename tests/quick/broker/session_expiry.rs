@@ -2,7 +2,7 @@
 
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Connect, Packet, ReasonCode};
-use rumormq::session::SessionLimits;
+use rumormq_session::SessionLimits;
 use support::client::{Q0, Q1, Q2, V311, ack, connect, lasting, options, publish};
 use support::node::Node;
 

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Ack, Connect, Packet, PropertySet, Publish, QoS, ReasonCode, RetainHandling};
-use rumormq::router::Strategy;
-use rumormq::session::SessionLimits;
+use rumormq_router::Strategy;
+use rumormq_session::SessionLimits;
 use support::client::{
     Client, Q0, Q1, Q2, V311, ack, connect, lasting, options, publish, subscribe, subscribe_as,
 };

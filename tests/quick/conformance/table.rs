@@ -210,8 +210,7 @@ impl Repository {
     fn is_compiled(&self, file: &Path) -> bool {
         let (Some(folder), Some(stem)) = (file.parent(), file.file_stem()) else { return false };
         let is_root = |file: &Path| {
-            ["src/lib.rs", "src/base/lib.rs", "gossip/src/lib.rs"]
-                .contains(&file.to_str().unwrap_or_default())
+            file.file_name() == Some("lib.rs".as_ref())
                 || file.parent() == Some(Path::new("tests"))
                 || (file.file_name() == Some("main.rs".as_ref()) && file.starts_with("tests"))
         };
@@ -263,10 +262,7 @@ fn other_functions_do_not_count_as_tests() {
     let repository = Repository::here();
     let own = "tests/quick/conformance/table.rs";
     assert_eq!(repository.lacks(&format!("{own}::other_functions_do_not_count_as_tests")), None);
-    assert_eq!(
-        repository.lacks("src/base/session/tests/resume.rs::nobody").as_deref(),
-        Some("no such function")
-    );
+    assert_eq!(repository.lacks("src/session/tests/resume.rs::nobody").as_deref(), Some("no such function"));
     assert_eq!(repository.lacks(&format!("{own}::numbers")).as_deref(), Some("not a test"));
     assert_eq!(repository.lacks("tests/nobody.rs::a").as_deref(), Some("no such file"));
     assert_eq!(repository.lacks("nobody").as_deref(), Some("not file::name"));

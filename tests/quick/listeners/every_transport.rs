@@ -6,8 +6,8 @@ use std::time::Duration;
 use rumormq::broker::Limits;
 use rumormq::broker::client::BrokerCloseReason;
 use rumormq::codec::packet::{Connect, Disconnect, Packet, Properties, QoS, ReasonCode, Will};
-use rumormq::session::SessionLimits;
 use rumormq::topic::Topic;
+use rumormq_session::SessionLimits;
 use support::client::{Client, Q0, Q1, Q2, V500, ack, connect, options, publish};
 
 use crate::listeners::transport::{AnyClient, Listening, TRANSPORTS, Transport};

@@ -3,12 +3,12 @@
 use std::num::NonZeroU16;
 use std::sync::Arc;
 
-use rumormq::access::AccessConfig;
-use rumormq::access::acl::Acl;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::{Connect, Packet, PropertySet, Publish, SubscriptionOptions};
 use rumormq::net::tls::ClientCertificates;
 use rumormq::topic::Topic;
+use rumormq_access::AccessConfig;
+use rumormq_access::acl::Acl;
 use support::client::{Client, Q0, Q1, V311, V500, ack, connect, lasting, options, publish};
 use support::node::Node;
 

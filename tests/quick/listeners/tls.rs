@@ -4,11 +4,11 @@ use std::io::{Read, Write};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use rumormq::access::AccessConfig;
-use rumormq::access::acl::Acl;
 use rumormq::broker::Limits;
 use rumormq::codec::packet::Packet;
 use rumormq::net::tls::{ClientCertificates, ReloadableTlsConfig, TlsFiles};
+use rumormq_access::AccessConfig;
+use rumormq_access::acl::Acl;
 use support::certificates::Authority;
 use support::client::{Client, Q1, connect, options, publish, tcp};
 use tokio_rustls::rustls::ClientConfig;

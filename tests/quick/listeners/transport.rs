@@ -8,7 +8,7 @@ use rumormq::broker::Limits;
 use rumormq::codec::packet::Connect;
 use rumormq::net::tls::{ClientCertificates, ReloadableTlsConfig, TlsFiles};
 use rumormq::net::{AllowedWebOrigins, ListenerTransportProtocol};
-use rumormq::pki::tls_cryptography;
+use rumormq_machine::pki::tls_cryptography;
 use support::certificates::{Authority, Identity};
 use support::client::{Client, Stream, tcp};
 use support::node::Node;

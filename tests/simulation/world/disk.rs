@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use rumormq::machine::files::{DirectoryFiles, File};
+use rumormq_machine::files::{DirectoryFiles, File};
 use support::random::Random;
 
 use super::Millis;

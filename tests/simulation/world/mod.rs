@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
-use rumormq::machine::{clock, run_on_simulated_machine};
+use rumormq_machine::{clock, run_on_simulated_machine};
 use support::random::Random;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;

@@ -11,10 +11,10 @@ use std::time::{Duration, Instant, SystemTime};
 
 use parking_lot::Mutex;
 use rumormq::emulation::EndId;
-use rumormq::machine::files::DirectoryFiles;
-use rumormq::machine::mdns::MdnsService;
-use rumormq::machine::socket::{SentPackets, SimulatedDatagrams, SimulatedListener, SimulatedStream};
-use rumormq::machine::{SimulatedFuture, SimulatedMachine, clock};
+use rumormq_machine::files::DirectoryFiles;
+use rumormq_machine::mdns::MdnsService;
+use rumormq_machine::socket::{SentPackets, SimulatedDatagrams, SimulatedListener, SimulatedStream};
+use rumormq_machine::{SimulatedFuture, SimulatedMachine, clock};
 use tokio::io::ReadBuf;
 use tokio::time::sleep;
 

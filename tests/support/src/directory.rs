@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use rumormq::access::password::PasswordVerifier;
+use rumormq_access::password::PasswordVerifier;
 
 /// A directory for the files of one test. It is deleted when the test ends.
 pub struct Directory(PathBuf);

@@ -5,10 +5,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use rumormq::access::{AccessConfig, AccessControl};
 use rumormq::broker::{Broker, Extras, Limits};
 use rumormq::codec::packet::Connect;
 use rumormq::net::{ConnectionAdmission, Listener, ListenerTransportProtocol, TrustedProxies};
+use rumormq_access::{AccessConfig, AccessControl};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::runtime::Runtime;
 

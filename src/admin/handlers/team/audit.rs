@@ -2,6 +2,7 @@
 
 use axum::Json;
 use axum::extract::State;
+use rumormq_access::team::AuditFilter;
 
 use crate::admin::handlers::diagnosis::blocking;
 use crate::admin::parameters::Scope;
@@ -11,7 +12,6 @@ use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{AuditPage, MemberState, Missing};
 use crate::admin::{PageRange, inspection, next_page};
-use crate::team::AuditFilter;
 
 pub(in crate::admin) async fn list(
     State(shared): ApiView,

@@ -10,10 +10,13 @@ use axum::http::{HeaderName, StatusCode, header};
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use ipnet::IpNet;
 use parking_lot::Mutex;
+use rumormq_access::password::hashing::PasswordHashingQueue;
+use rumormq_access::team::{OPERATOR_LOGIN_TTL_MS, Operator, Operators};
+use rumormq_access::{ConnectDenial, single_user_network_of};
+use rumormq_machine::clock;
+use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use zeroize::Zeroizing;
 
-use crate::access::password::hashing::PasswordHashingQueue;
-use crate::access::{ConnectDenial, single_user_network_of};
 use crate::admin::authorization::{CredentialCheckResult, LOGIN_COOKIE_NAME_PREFIX, Requester};
 use crate::admin::body::{json, read_whole_body_up_to};
 use crate::admin::handlers::confirmation::{confirm_access, confirmed};
@@ -22,9 +25,6 @@ use crate::admin::inspection::{self, Inspection};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
 use crate::admin::view::{Confirmed, LoginRequest, LoginView, PasswordRequest};
-use crate::expiring_map::{ExpiringMap, WhenFull};
-use crate::machine::clock;
-use crate::team::{OPERATOR_LOGIN_TTL_MS, Operator, Operators};
 
 /// The most wrong passwords for one name from one address, and the time after the first of them for which they count.
 const FAILED_LOGIN_RATE_LIMIT: (u32, Duration) = (10, Duration::from_secs(60));

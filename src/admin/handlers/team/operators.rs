@@ -5,6 +5,8 @@ use axum::body::Body;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
+use rumormq_access::team::{Operator, OperatorChangeError, OperatorRights, Operators, Right};
+use rumormq_machine::clock;
 
 use super::login::hash_new_password;
 use crate::admin::authorization::Requester;
@@ -16,8 +18,6 @@ use crate::admin::shared::ApiView;
 use crate::admin::view::{
     AddedOperatorView, Confirmed, OperatorRequest, OperatorView, OperatorsView, RemovedOperatorView,
 };
-use crate::machine::clock;
-use crate::team::{Operator, OperatorChangeError, OperatorRights, Operators, Right};
 
 pub(in crate::admin) async fn list(State(shared): ApiView) -> Result<Json<OperatorsView>, ApiError> {
     let view = |Operator { name, rights, added_ms, has_password, .. }| OperatorView {

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use crate::cluster::observe::{ClusterState, ConvergenceCause};
-use crate::unit::format_span;
+use rumormq_machine::unit::format_span;
 
 /// The state of the cluster, with its reasons and the last convergences.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -8,23 +8,22 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
+use rumormq_custody::{ReplicaMetadata, ReplicaNumber, ReplicaSummary, ReplicaTakeoverStage};
 use rumormq_gossip::IncarnationId;
+use rumormq_storage::backlog::{BlockRef, BlockStore};
+use rumormq_storage::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, StoreTable};
 
 use super::replica::{FLAG_KEY_ON_DISK, HeldNodeReplica, replica_entry_key};
 use super::{
     HELD_REPLICAS_TABLE, PUBLISHED_WILLS_TABLE, REPLICA_SYNCED_UNTIL_SILENT_KEY,
     REPLICATED_BODY_BLOCKS_TABLE, ReplicatedChange, append_replicated_change, replicated_table_index,
 };
-use crate::backlog::{BlockRef, BlockStore};
 use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
 use crate::broker::persistence::entries::{decode_number_key, write};
 use crate::broker::persistence::wills::WILLS_TABLE;
 use crate::cluster::host::MalformedSession;
 use crate::cluster::host::ReplicatedSession;
 use crate::cluster::origin_id_of;
-use crate::custody::{ReplicaMetadata, ReplicaNumber, ReplicaSummary, ReplicaTakeoverStage};
-use crate::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, StoreTable};
-use crate::thin::SmallCodeSort;
 
 /// How many bytes of other nodes' replicas this node passes on to its own keeper with one batch.
 const REPLICA_RELAY_BYTES_PER_BATCH: usize = 1 << 20;
@@ -156,7 +155,7 @@ impl HeldReplicas {
             has_declined: replica.runs.evicted_runs().next().is_some(),
         };
         let mut list: Vec<ReplicaSummary> = self.replicas.iter().map(describe).collect();
-        list.small_code_sort_by_key(|replica| replica.nodes.len());
+        list.sort_by_key(|replica| replica.nodes.len());
         list
     }
 

@@ -15,6 +15,7 @@ mod runs;
 mod takeover;
 
 use bytes::Bytes;
+use rumormq_storage::store::{StoreChanges, StoreTable};
 use serde::{Deserialize, Serialize};
 
 use super::DELAYED_MESSAGES_TABLE;
@@ -33,7 +34,6 @@ use super::shares::{GROUP_MESSAGES_TABLE, PAGED_GROUP_MESSAGES_TABLE};
 use super::wills::{SavedWill, WILLS_TABLE};
 use crate::broker::record::SessionSnapshotHeader;
 use crate::cluster::replicas::ReplicaScope;
-use crate::store::{StoreChanges, StoreTable};
 pub use kept::HeldReplicas;
 pub(in crate::broker) use kept::HeldReplicasLock;
 

@@ -3,13 +3,20 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use rumormq_access::SessionUser;
+use rumormq_custody::{ReplicaMetadata, SessionStreamPosition, SupersededDiskData};
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_session::image::MovedMessageAcceptor;
+use rumormq_session::version::SessionVersion;
+use rumormq_storage::backlog::{BlockStore, MessageRun};
+use rumormq_storage::store::{PackedMap, StoreKey, StoreTable};
 use serde::de::DeserializeOwned;
 
 use super::runs::ReplicaBodyBlocks;
 use super::{WILLS_ONLY_REPLICA_KEY, replicated_table_index};
-use crate::access::SessionUser;
-use crate::backlog::{BlockStore, MessageRun};
 use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
 use crate::broker::persistence::bundles::{
     OFFLINE_MESSAGE_BUNDLES_TABLE, bundle_number_of_session, decode_bundled_messages,
@@ -26,13 +33,6 @@ use crate::broker::persistence::shares::PAGED_GROUP_MESSAGES_TABLE;
 use crate::broker::persistence::stored_session::{StoredSession, StoredSessionQueueEntry};
 use crate::broker::record::SessionRecordSnapshot;
 use crate::broker::record::{SessionSnapshot, SessionSnapshotHeader};
-use crate::custody::{ReplicaMetadata, SessionStreamPosition, SupersededDiskData};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::Message;
-use crate::session::image::MovedMessageAcceptor;
-use crate::session::version::SessionVersion;
-use crate::store::{PackedMap, StoreKey, StoreTable};
-use crate::topic::SubscriptionFilter;
 
 /// The replica of another node: that node's store entries, with an index of its sessions.
 #[derive(Debug)]

@@ -7,12 +7,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_storage::store::StoreKey;
 
 use super::replica::{HeldNodeReplica, is_history_run_key};
 use super::runs::backlog_name_of_run_key;
 use crate::broker::persistence::BrokerStorage;
-use crate::store::StoreKey;
-use crate::thin::SmallCodeSort;
 
 /// Replicas may always use the backlog budget divided by this number, however large the keeper's own backlogs are.
 const REPLICA_RESERVED_BUDGET_DIVISOR: usize = 8;
@@ -147,7 +146,7 @@ impl BrokerStorage {
                 messages,
             }));
         }
-        all.small_code_sort_by_key(|backlog| Reverse(backlog.messages));
+        all.sort_by_key(|backlog| Reverse(backlog.messages));
         all
     }
 }

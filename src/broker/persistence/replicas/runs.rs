@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
-use crate::backlog::{BlockRef, BlockStore, MessageRun};
-use crate::store::StoreKey;
+use rumormq_storage::backlog::{BlockRef, BlockStore, MessageRun};
+use rumormq_storage::store::StoreKey;
 
 /// The blocks of message bodies that one replica refers to. The replica itself holds the encoded runs (paged-out ranges
 /// of messages). The key of a run is the name of a backlog, followed by the number of the run's first message.

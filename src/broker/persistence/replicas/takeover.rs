@@ -6,7 +6,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::MutexGuard;
+use rumormq_custody::{ReplicaNumber, ReplicaTakeoverStage};
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::PortableMessage;
+use rumormq_session::image::MovedMessageAcceptor;
 
 use super::PUBLISHED_WILLS_TABLE;
 use super::kept::HeldReplicas;
@@ -29,10 +33,6 @@ use crate::cluster::forward::ForwardStreamId;
 use crate::cluster::shared::NamedBacklogs;
 use crate::cluster::stream::ForwardStreamSnapshot;
 use crate::cluster::wire::custody::PublishedWill;
-use crate::custody::{ReplicaNumber, ReplicaTakeoverStage};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::PortableMessage;
-use crate::session::image::MovedMessageAcceptor;
 
 impl BrokerStorage {
     /// Takes over the messages that a replica's node had still to forward to other nodes. See
@@ -149,7 +149,7 @@ impl BrokerStorage {
 
     /// Returns the topics of the retained wills in the replicas of all nodes but one.
     pub(crate) fn replicated_will_topics(&self, except: &NodeName) -> BTreeSet<String> {
-        let (kept, now) = (self.replicas.lock(), crate::machine::clock::now());
+        let (kept, now) = (self.replicas.lock(), rumormq_machine::clock::now());
         let others =
             kept.list().into_iter().filter(|it| it.head.of.name != *except).filter_map(|it| kept.get(it.id));
         let wills = others

@@ -4,15 +4,16 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
 
+use rumormq_access::acl::Acl;
+use rumormq_machine::text_file::TextFileKind;
+
 use super::dynamic_security;
 use super::files::{self, RewrittenFile};
 use super::lines::{ConfLine, ConfLines};
 use super::listeners::ListenerSkipReason;
 use super::output::MosquittoImportOutput;
 use super::parts::is_plugin_loaded_by;
-use crate::access::acl::Acl;
 use crate::cli::failure::CommandFailure;
-use crate::text_file::TextFileKind;
 
 /// The content of a password file or an ACL file, with the line that has named it.
 pub(super) type ReferencedFile = (ConfLine, Rc<str>);

@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
+use rumormq::bridge::BridgeConfigEntry;
+use rumormq::broker::bridge_state_name;
+use rumormq_mqtt::topic::Topic;
+
 use super::database::MosquittoDatabase;
 use super::lines::{ConfLine, ConfLines};
 use super::output::MosquittoImportOutput;
 use super::{TomlPairs, toml_quoted};
-use crate::bridge::BridgeConfigEntry;
-use crate::broker::bridge_state_name;
 use crate::cli::failure::CommandFailure;
-use crate::thin::SmallCodeSort;
-use crate::topic::Topic;
 
 /// The files in which systems have their authorities.
 const SYSTEM_CA_BUNDLE_PATHS: [&str; 3] =
@@ -215,7 +215,7 @@ fn take_bridge_topics(
         }
     }
     // Mosquitto renames by the first topic that has a prefix, and a node by the first that matches.
-    topics.small_code_sort_by_key(|table| !table.contains("_prefix = \""));
+    topics.sort_by_key(|table| !table.contains("_prefix = \""));
     Ok((!topics.is_empty()).then(|| format!("[\n{}]", topics.concat())))
 }
 

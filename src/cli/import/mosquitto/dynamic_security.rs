@@ -11,11 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use regex_lite::{Captures, Regex};
+use rumormq_mqtt::topic::TopicFilter;
 use serde::Deserialize;
 
 use super::files::check_password_hash;
-use crate::thin::{CollectBTree, SmallCodeSort};
-use crate::topic::TopicFilter;
 
 /// The most rules that are made. Two lists of a user multiply.
 const DYNSEC_RULES_MAX: usize = 2_000_000;
@@ -115,9 +114,7 @@ pub(super) fn translate_dynamic_security(text: &str) -> Result<DynSecTranslation
         role.acls.iter_mut().for_each(|it| it.acltype.make_ascii_lowercase());
         role.acls.retain(|it| !it.topic.is_empty() && seen.insert((it.acltype.clone(), it.topic.clone())));
         // Mosquitto's order of equal priorities changes with each start, so denials come first.
-        role.acls.small_code_sort_by_key(|it| {
-            (it.acltype != "subscribeliteral", rank(Some(it.priority)), it.allow)
-        });
+        role.acls.sort_by_key(|it| (it.acltype != "subscribeliteral", rank(Some(it.priority)), it.allow));
     }
     let (roles, groups) =
         (first_by_name(&file.roles, |it| &it.rolename), first_by_name(&file.groups, |it| &it.groupname));
@@ -129,7 +126,7 @@ pub(super) fn translate_dynamic_security(text: &str) -> Result<DynSecTranslation
     }
     let roles_of = |links: &[DynSecLink]| -> Vec<&DynSecRole> {
         let links = first_by_name(links, |it| &it.rolename).into_iter();
-        let order: BTreeSet<_> = links.map(|(name, link)| (rank(link.priority), name)).collect_set();
+        let order: BTreeSet<_> = links.map(|(name, link)| (rank(link.priority), name)).collect();
         order.into_iter().filter_map(|(_, name)| roles.get(name).copied()).collect()
     };
     let mut to = DynSecTranslation { acl: "order first-match\n".to_owned(), ..DynSecTranslation::default() };
@@ -420,11 +417,11 @@ mod tests {
             {"rolename": "2", "allowwildcardsubs": false, "acls": [allow("subscribePattern", "b/#"), allow("subscribeLiteral", "c/#")]},
             {"rolename": "3", "allowwildcardsubs": true, "acls": [allow("subscribePattern", "d/#")]},
         ]));
-        let acl = crate::access::acl::Acl::parse(&rules).unwrap();
+        let acl = rumormq_access::acl::Acl::parse(&rules).unwrap();
         let subject =
-            crate::access::pattern::AclSubject { client_id: "c", username: Some("ann"), conditional: &[] };
+            rumormq_access::pattern::AclSubject { client_id: "c", username: Some("ann"), conditional: &[] };
         let conditional = acl.conditional(subject, &[], None);
-        let subject = crate::access::pattern::AclSubject { conditional: &conditional, ..subject };
+        let subject = rumormq_access::pattern::AclSubject { conditional: &conditional, ..subject };
         let check = |filter| acl.check_subscribe(subject, &TopicFilter::parse(filter).unwrap(), 0, 100);
         assert_eq!(
             ["a/#", "a/+", "b/1", "d/1", "c/1"].map(|it| check(it).is_ok()),

@@ -2,8 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::access::password::file::UserVerifiers;
-use crate::thin::SmallCodeSort;
+use rumormq_access::password::file::UserVerifiers;
 
 /// The content of a file, and notes about its lines with their numbers.
 #[derive(Default)]
@@ -111,7 +110,7 @@ pub(super) fn reorder_acl_like_mosquitto(acl: &str) -> Option<String> {
         return None;
     }
     // Rules for anonymous clients come first, because no line leads back to them.
-    rules.small_code_sort_by_key(|it| {
+    rules.sort_by_key(|it| {
         (it.user.is_none(), it.user.map(|user| user.get(4..).unwrap_or_default().trim()), !it.denies)
     });
     let (mut text, mut last) = ("order first-match\n".to_owned(), "");

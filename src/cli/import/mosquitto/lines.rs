@@ -6,9 +6,10 @@ use std::fmt;
 use std::path::Path;
 use std::rc::Rc;
 
+use rumormq_machine::text_file::{self, TextFileKind};
+
 use super::keys::{self, ConfKeyImportAction, ConfKeyScope};
 use crate::cli::failure::CommandFailure;
-use crate::text_file::{self, TextFileKind};
 
 /// The most unknown keys that a refusal lists.
 const UNKNOWN_KEYS_LISTED_MAX: usize = 20;

@@ -4,6 +4,10 @@ use std::fmt::Write;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs};
 use std::rc::Rc;
 
+use rumormq::config::PageOrigin;
+use rumormq_access::ListenerScope;
+use rumormq_mqtt::topic::SubscriptionFilter;
+
 use super::access::{AuthPluginsAndFiles, ListenerAuthConfig};
 use super::database::MosquittoStoredClient;
 use super::keys::{ConfKeyImportAction, ConfKeyScope};
@@ -11,11 +15,7 @@ use super::lines::{ConfLine, ConfLines};
 use super::output::MosquittoImportOutput;
 use super::parts::MosquittoConfSections;
 use super::{TomlPairs, files, tls, toml_quoted};
-use crate::access::ListenerScope;
 use crate::cli::failure::CommandFailure;
-use crate::config::PageOrigin;
-use crate::thin::SmallCodeSort;
-use crate::topic::SubscriptionFilter;
 
 /// The listener that takes the place of the default one, if Mosquitto has none for plain MQTT.
 const PLACEHOLDER_LISTENER_TOML: &str = "
@@ -452,7 +452,7 @@ fn take_websocket_origins(
         to.note(line, "it holds for all listeners with WebSocket. A client that is no browser sends no origin, and is accepted");
         origins.push(toml_quoted(line.first_word()));
     }
-    origins.small_code_sort();
+    origins.sort();
     Ok(lines.into_iter().next().map(|line| (line, format!("[{}]", origins.join(", ")))))
 }
 

@@ -34,12 +34,12 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use rumormq::config::{Config, ConfigError, Resolution, Sources, basic_string};
+use rumormq::node::unusable_files;
 
 use super::write_new;
 use crate::cli::failure::CommandFailure;
 use crate::cli::remote::ask::print;
-use crate::config::{Config, ConfigError, Resolution, Sources, basic_string};
-use crate::node::unusable_files;
 use bridges::ImportedBridge;
 use database::MosquittoDatabase;
 use listeners::ImportedListeners;
@@ -198,6 +198,6 @@ pub(crate) fn fuzz(data: &[u8]) {
     }
     let text = String::from_utf8_lossy(data);
     let _ = dynamic_security::translate_dynamic_security(&text);
-    crate::config::PasswordFile::parse(&files::rewrite_password_file(&text).text).expect("a password file");
+    rumormq::config::PasswordFile::parse(&files::rewrite_password_file(&text).text).expect("a password file");
     files::reorder_acl_like_mosquitto(&files::acl(&text).text);
 }

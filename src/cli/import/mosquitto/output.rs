@@ -5,12 +5,13 @@ use std::fmt::{Display, Write};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use rumormq_machine::text_file::{self, TextFileKind};
+
 use super::keys::ConfKeyImportAction;
 use super::lines::{ConfLine, ConfLines};
 use super::paths::{PathLookup, SearchPaths};
 use super::toml_quoted;
 use crate::cli::failure::CommandFailure;
-use crate::text_file::{self, TextFileKind};
 
 /// Bytes of notes after which further ones are only counted.
 const IMPORT_NOTE_BYTES_MAX: usize = 16 << 20;

@@ -4,6 +4,8 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::PathBuf;
 
+use rumormq::config::{LARGEST_PACKET, Limits};
+
 use super::access::MosquittoPluginKind;
 use super::database::MosquittoDatabase;
 use super::lines::{ConfLine, ConfLines};
@@ -11,7 +13,6 @@ use super::output::{MosquittoImportOutput, missing_path_advice};
 use super::parts::MosquittoConfSections;
 use crate::cli::cookie;
 use crate::cli::failure::CommandFailure;
-use crate::config::{LARGEST_PACKET, Limits};
 
 /// The most bytes of `mosquitto.db`.
 const MOSQUITTO_DB_BYTES_MAX: u64 = 2 << 30;

@@ -6,6 +6,21 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq::admin::view::{BackupPage, Encoded, RetainedBackup, SessionBackup};
+use rumormq::broker::{
+    BRIDGE_CLIENT_ID_PREFIX, OtherBrokerSession, SessionsBackup, is_too_large_for_links, retained_backup,
+};
+use rumormq::config::Config;
+use rumormq::node::Node;
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_machine::spawn_blocking;
+use rumormq_mqtt::codec;
+use rumormq_mqtt::codec::packet::{Packet, PacketId, ProtocolVersion, Publish, QoS};
+use rumormq_mqtt::message::{ApplicationMessage, Message, QueuedMessage};
+use rumormq_mqtt::topic::{SubscriptionFilter, Topic, discouraged_character};
+use rumormq_router::MatchOptions;
+use rumormq_session::InFlight;
+
 use super::bridges::ImportedBridge;
 use super::database::{
     MessageId, MosquittoDatabase, MosquittoMessage, MosquittoMessageStage, MosquittoQueueEntry,
@@ -13,22 +28,8 @@ use super::database::{
 };
 use super::listeners::ImportedListeners;
 use super::output::MosquittoImportOutput;
-use crate::admin::view::{BackupPage, Encoded, RetainedBackup, SessionBackup};
-use crate::broker::{
-    BRIDGE_CLIENT_ID_PREFIX, OtherBrokerSession, SessionsBackup, is_too_large_for_links, retained_backup,
-};
 use crate::cli::client::runtime;
 use crate::cli::failure::CommandFailure;
-use crate::codec;
-use crate::codec::packet::{Packet, PacketId, ProtocolVersion, Publish, QoS};
-use crate::config::Config;
-use crate::machine::clock::InstantWallConverter;
-use crate::machine::spawn_blocking;
-use crate::message::{ApplicationMessage, Message, QueuedMessage};
-use crate::node::Node;
-use crate::router::MatchOptions;
-use crate::session::InFlight;
-use crate::topic::{SubscriptionFilter, Topic, discouraged_character};
 
 /// The entries and the bytes after which a page ends.
 const BACKUP_PAGE_ENTRIES_BYTES_MAX: (usize, usize) = (2000, 4 << 20);

@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
+use rumormq_machine::pki::{self, PkiFileError, files};
+
 use super::lines::{ConfLine, ConfLines};
 use super::listeners::ListenerSkipReason;
 use super::output::MosquittoImportOutput;
 use super::{TomlPairs, toml_quoted};
 use crate::cli::failure::CommandFailure;
-use crate::pki::{self, PkiFileError, files};
 
 /// The TLS of a listener.
 #[derive(Default)]

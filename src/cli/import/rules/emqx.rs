@@ -2,11 +2,11 @@
 
 use clap::ValueEnum;
 use ipnet::IpNet;
+use rumormq_access::emqx_topic::EmqxTopic;
+use rumormq_access::parse_network;
 
 use super::is_safe_in_acl_line;
 use super::notes::{AclImportDifference, AclImportNotes};
-use crate::access::emqx_topic::EmqxTopic;
-use crate::access::parse_network;
 use crate::cli::import::terms::{ErlangTerm, ErlangTermError};
 
 /// Most kinds of clients that `and` results in.

@@ -3,8 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::thin::SmallCodeSort;
-
 /// Most further lines that a note names.
 const LINE_NUMBERS_PER_NOTE_MAX: usize = 10;
 
@@ -60,7 +58,7 @@ impl AclImportNotes {
             Some((*lines.first()?, format!("{loss}{also}")))
         };
         let mut texts: Vec<_> = self.0.iter().filter_map(text).collect();
-        texts.small_code_sort_by_key(|(line, _)| *line);
+        texts.sort_by_key(|(line, _)| *line);
         texts
     }
 }

@@ -1,7 +1,8 @@
 mod model;
 
+use rumormq_access::acl::Acl;
+
 use super::*;
-use crate::access::acl::Acl;
 
 /// Returns the rules of the ACL file, and the lines and kinds of the notes.
 fn convert(text: &str, profile: Option<EmqxSecurityProfile>) -> (String, String) {

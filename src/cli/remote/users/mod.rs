@@ -6,17 +6,17 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-
-use super::ask::print_to_stderr;
-use crate::access::password::file::{PasswordFile, check_name};
-use crate::admin::view::{
+use rumormq::admin::view::{
     ChangedUsersView, Confirmed, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,
 };
+use rumormq_access::password::file::{PasswordFile, check_name};
+use rumormq_machine::text_file::{self, TextFileKind};
+
+use super::ask::print_to_stderr;
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::passwd::{verifiers, verifiers_of, warn_if_decomposed};
 use crate::cli::table::TextTable;
-use crate::text_file::{self, TextFileKind};
 
 /// The most users of one request.
 const USERS_PER_REQUEST_MAX: usize = 10_000;

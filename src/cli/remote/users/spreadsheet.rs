@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use crate::access::acl::is_role_name;
-use crate::admin::view::UserChange;
-use crate::unit::Unit;
+use rumormq::admin::view::UserChange;
+use rumormq_access::acl::is_role_name;
+use rumormq_machine::unit::Unit;
 
 /// The headings of each column, in lower case and without spaces and underscores.
 const USER_CSV_HEADINGS: [&[&str]; 4] =

@@ -2,12 +2,12 @@ use std::time::Duration;
 
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
+use rumormq::admin::view::{
+    ConvergenceView, Missing, NodeOverview, NodeReport, NodeStats, OverviewView, PeerStats, StatsView,
+};
 
 use super::super::model::KeyPress;
 use super::*;
-use crate::admin::view::{
-    ConvergenceView, Missing, NodeOverview, NodeReport, NodeStats, OverviewView, PeerStats, StatsView,
-};
 
 fn peer(node: &str, link: LinkKind) -> PeerStats {
     PeerStats {

@@ -7,6 +7,8 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::pki::revocation::CertificateId;
+use rumormq_machine::socket::PacketCount;
 use tokio::sync::Notify;
 
 use super::Peer;
@@ -17,8 +19,6 @@ use crate::cluster::network::quic::QuicTimers;
 use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters, TcpWireMeter};
 use crate::cluster::wire::relay::RoutedHead;
-use crate::machine::socket::PacketCount;
-use crate::pki::revocation::CertificateId;
 
 /// A link counts as congested if pings queue for longer than this, and for this long after a read ends within a frame.
 const LINK_CONGESTION_THRESHOLD: Duration = Duration::from_millis(600);

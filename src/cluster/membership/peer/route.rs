@@ -108,7 +108,7 @@ impl Peer {
     pub fn end_relay_path(&self) {
         let mut state = self.state.lock();
         if state.routed.is_some() {
-            state.leave_relay_path(crate::machine::clock::now());
+            state.leave_relay_path(rumormq_machine::clock::now());
             self.update_reachable_incarnation(&state);
         }
     }

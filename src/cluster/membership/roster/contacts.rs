@@ -1,15 +1,14 @@
 //! Where and when the members were met. A node that knows no live member tries these addresses.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
+use rumormq_storage::store::{KnownPeer, MemberDiscoveryHints, StoredMembers};
 
 use super::{Member, Roster};
 use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
-use crate::store::{KnownPeer, MemberDiscoveryHints, StoredMembers};
-use crate::thin::CollectBTree;
 
 /// The most addresses kept for a member in each of two lists: those that have worked, and untried ones.
 const MEMBER_ADDRESS_HINTS_MAX: usize = 4;
@@ -205,7 +204,7 @@ impl Roster {
 
     /// Returns the members that were met within `forget_after`.
     pub fn recent(&self, now: Instant) -> BTreeSet<NodeName> {
-        self.met_within(self.times.forget_after, now).cloned().collect_set()
+        self.met_within(self.times.forget_after, now).cloned().collect::<BTreeSet<_>>()
     }
 
     /// Returns all other members, also those with a data directory that have been missing for any time.
@@ -233,8 +232,13 @@ impl Roster {
             peers: self.peers(),
             departed: Vec::new(),
             last_starts: names().filter_map(|name| self.last_start(name)).collect(),
-            hints: self.contacts().map(|(name, it)| (name.clone(), it.hints.clone())).collect_map(),
-            stops: names().filter_map(|name| Some((name.clone(), self.stop_of(name)?.clone()))).collect_map(),
+            hints: self
+                .contacts()
+                .map(|(name, it)| (name.clone(), it.hints.clone()))
+                .collect::<BTreeMap<_, _>>(),
+            stops: names()
+                .filter_map(|name| Some((name.clone(), self.stop_of(name)?.clone())))
+                .collect::<BTreeMap<_, _>>(),
         }
     }
 

@@ -15,10 +15,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName};
+use rumormq_storage::store::{CleanStop, StoredMembers};
 
 use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
-use crate::store::{CleanStop, StoredMembers};
-use crate::thin::CollectBTree;
 use contacts::Contact;
 
 /// The time between two checks whether a member that has long been unreachable still owns a persistent session.
@@ -150,7 +149,7 @@ impl Roster {
         left: impl IntoIterator<Item = IncarnationId>,
         now: Instant,
     ) {
-        self.left = left.into_iter().map(|it| (it.name, it.incarnation)).collect_map();
+        self.left = left.into_iter().map(|it| (it.name, it.incarnation)).collect::<BTreeMap<_, _>>();
         let mut new = BTreeMap::<NodeName, Vec<Start>>::new();
         for (id, state) in starts {
             self.members.entry(id.name.clone()).or_default();
@@ -411,14 +410,14 @@ impl Roster {
             .map(|(name, _)| name)
             .chain([&self.me])
             .cloned()
-            .collect_set()
+            .collect::<BTreeSet<_>>()
     }
 
     /// Returns the other members that count now: those in the replicated sets, and those that were met within
     /// `forget_after`.
     pub fn current(&self, now: Instant) -> BTreeSet<NodeName> {
         let counts = |it: &Member| !it.starts.is_empty() || it.is_met_within(self.times.forget_after, now);
-        self.others().filter(|(_, it)| counts(it)).map(|(name, _)| name.clone()).collect_set()
+        self.others().filter(|(_, it)| counts(it)).map(|(name, _)| name.clone()).collect::<BTreeSet<_>>()
     }
 
     /// Returns the members that are not in the replicated sets, and that the operator still has to bring back or forget.

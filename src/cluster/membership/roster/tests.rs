@@ -1,8 +1,8 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
+use rumormq_storage::store::KnownPeer;
 
 use super::*;
-use crate::store::KnownPeer;
 
 const HOUR: Duration = Duration::from_secs(3600);
 const DAY: Duration = Duration::from_secs(24 * 3600);

@@ -7,7 +7,6 @@ use std::time::Instant;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 
 use super::NODE_ADDRESSES_PER_SOURCE_MAX;
-use crate::thin::SmallCodeSort;
 
 /// The addresses at which each node may be reachable, from gossip, mDNS and links. `handle_*` takes input.
 #[derive(Debug, Default)]
@@ -129,7 +128,7 @@ impl AddressBook {
     pub fn candidates(&self, name: &NodeName, advertised: Option<SocketAddr>) -> Vec<SocketAddr> {
         let mut hints: Vec<_> =
             self.members.get(name).map(|it| &it.announced).into_iter().chain(self.found.get(name)).collect();
-        hints.small_code_sort_by_key(|it| std::cmp::Reverse(it.changed));
+        hints.sort_by_key(|it| std::cmp::Reverse(it.changed));
         let hinted = hints.into_iter().flat_map(|it| &it.addresses).copied();
         let mut candidates = Vec::new();
         for address in self

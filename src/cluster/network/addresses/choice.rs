@@ -8,8 +8,6 @@ use std::time::Duration;
 
 use ipnet::IpNet;
 
-use crate::thin::SmallCodeSort;
-
 /// The most addresses that are tried for one link at a time.
 const TRIED_ADDRESSES_MAX: usize = 8;
 /// Round trips that differ by less than this count as equal.
@@ -36,7 +34,7 @@ pub struct PresentNetwork {
 impl NetworkRanks {
     /// Sorts addresses, the preferred ones first.
     pub fn sort(&self, addresses: &mut [SocketAddr]) {
-        addresses.small_code_sort_by_key(|address| self.rank(*address));
+        addresses.sort_by_key(|address| self.rank(*address));
     }
 
     /// Returns those of a member's `addresses` that may be better than the link's. With `has_moved`, an interface has changed,

@@ -7,9 +7,9 @@ use std::ops::Range;
 use ring::hmac;
 use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::LinkPsk;
+use rumormq_machine::mdns::MdnsService;
 
 use super::NODE_ADDRESSES_PER_SOURCE_MAX;
-use crate::machine::mdns::MdnsService;
 
 /// The type of the service by which nodes find each other.
 pub const MDNS_NODE_SERVICE_TYPE: &str = "_rumormq._tcp.local.";

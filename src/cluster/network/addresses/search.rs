@@ -39,8 +39,9 @@ impl MdnsSearch {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_machine::clock;
+
     use super::*;
-    use crate::machine::clock;
 
     #[test]
     fn queries_restart_only_after_a_change_and_at_most_once_a_minute() {

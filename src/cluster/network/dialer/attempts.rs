@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::backoff::Backoff;
+use rumormq_machine::backoff::Backoff;
 
 /// If a link has lasted this long, its end does not count as a failure.
 const STABLE_LINK_AGE: Duration = Duration::from_secs(5);

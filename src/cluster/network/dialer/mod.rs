@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 use rumormq_gossip::probe::NetworkConditions;
+use rumormq_machine::clock;
 
-use crate::machine::clock;
 use attempts::DialAttempts;
 pub use attempts::{DialTargetStatus, DialUrgency};
 

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use rumormq_storage::backlog::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages};
 
 use super::queue::QueuedFrame;
-use crate::backlog::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages};
 use crate::cluster::wire::forward::{forward_without_message, is_later_forward, replaceable_topic};
 use crate::cluster::wire::origin_id_of;
 

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use rumormq_storage::backlog::LatestOnlyTopics;
 
 use super::fair::FairQueue;
 use super::records::WanControl;
-use crate::backlog::LatestOnlyTopics;
 use crate::cluster::wire::forward::{age_forward, is_urgent_at_most_once};
 use crate::cluster::wire::frame::LinkFrame;
 use crate::cluster::wire::gossip::is_retained_delta;

@@ -3,6 +3,10 @@ use std::time::{Duration, Instant};
 
 use proptest::collection::vec;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_mqtt::codec::packet::{PropertySet, QoS};
+use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_storage::backlog::LatestOnlyTopics;
 
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::records::HopRecordEncoder;
@@ -10,7 +14,6 @@ use super::{
     HopDecoderOutput, HopDrops, HopQueue, HopRecordDecoder, HopWriteLimits, HopWriteSize, LinkWriteBatch,
     SlowHopReader, SlowHopWriter,
 };
-use crate::backlog::LatestOnlyTopics;
 use crate::cluster::network::link::MalformedWanFrame;
 use crate::cluster::wire::forward::{
     self, ForwardPosition, ForwardSkip, PublishNumberAndStamp, append_forward_frame,
@@ -18,9 +21,6 @@ use crate::cluster::wire::forward::{
 use crate::cluster::wire::gossip::{DELTA, RETAINED_SETS};
 use crate::cluster::wire::relay::RoutedHead;
 use crate::cluster::wire::{frame, kind};
-use crate::codec::packet::{PropertySet, QoS};
-use crate::message::ApplicationMessage;
-use crate::topic::{Topic, TopicFilter};
 
 use proptest::prelude::*;
 

@@ -1,11 +1,11 @@
 //! A connection to another node, over either transport.
 
+use rumormq_machine::socket::{PacketCount, SocketControl, SocketStream};
 use tokio::io::{Join, join};
 
 use super::tls::{ReadHalf, WriteHalf};
 use crate::cluster::network::link_state::LinkTransport;
 use crate::cluster::network::quic::{QuicConnection, QuicStream, QuicTimers};
-use crate::machine::socket::{PacketCount, SocketControl, SocketStream};
 
 /// The two directions of a connection as one stream.
 pub type Halves = Join<ReadHalf, WriteHalf>;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use bytes::BytesMut;
 use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::LinkPsk;
+use rumormq_machine::pki::revocation::CertificateId;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio_rustls::rustls;
 
@@ -19,7 +20,6 @@ use super::secure::{
 use super::tls::{LinkStream, LinkTls};
 use crate::cluster::wire::frame::{self, FrameError, LinkFrame};
 use crate::cluster::wire::kind;
-use crate::pki::revocation::CertificateId;
 
 /// The credentials that both ends must have in common.
 #[derive(Clone)]
@@ -56,7 +56,7 @@ pub enum HandshakeError {
     #[error(transparent)]
     Secure(#[from] SecureChannelError),
     /// The peer shows no valid certificate, or refuses the certificate of this node.
-    #[error("TLS with the peer fails: {}", crate::pki::explain_tls_error(.0))]
+    #[error("TLS with the peer fails: {}", rumormq_machine::pki::explain_tls_error(.0))]
     Tls(rustls::Error),
     /// The peer's certificate belongs to another node.
     #[error("the peer calls itself {name}, and its certificate is for {identity}")]

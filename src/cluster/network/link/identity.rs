@@ -4,9 +4,8 @@ use std::fmt;
 use std::net::IpAddr;
 
 use rumormq_gossip::NodeName;
+use rumormq_machine::pki::certificate::{AlternativeName, alternative_names};
 use tokio_rustls::rustls::pki_types::CertificateDer;
-
-use crate::pki::certificate::{AlternativeName, alternative_names};
 
 /// The beginning of a URI that names one node. The node's name follows: `rumormq:node1@10.0.0.1`.
 const NODE_URI_PREFIX: &str = "rumormq:";

@@ -12,6 +12,9 @@ use std::time::Duration;
 use std::time::SystemTime;
 
 use rumormq_gossip::NodeName;
+use rumormq_machine::clock;
+use rumormq_machine::pki::revocation::{CertificateId, RevokedCertificates};
+use rumormq_machine::pki::{PkiFileError, certificate, files, tls_cryptography};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadBuf};
 use tokio::time::timeout;
 use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
@@ -31,9 +34,6 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
 use super::connection::Halves;
 use super::identity::CertifiedNodeNames;
-use crate::machine::clock;
-use crate::pki::revocation::{CertificateId, RevokedCertificates};
-use crate::pki::{PkiFileError, certificate, files, tls_cryptography};
 
 /// The label of the value that both ends derive from a TLS session. It binds the proof of the cookie to the session.
 const TLS_CHANNEL_BINDING_LABEL: &[u8] = b"EXPORTER-rumormq-link";

@@ -6,12 +6,13 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_gossip::probe::NetworkConditions;
+use rumormq_machine::backoff::Backoff;
+
 use super::LinkTransport;
 use super::entry::{LinkGrade, PublishedLinkQuality};
 use super::loss::{CLEAR_LOSSY_MARK_AFTER, FAST, PacketLossMeter};
 use super::round_trips::{RoundTripEstimator, SAMPLE_ROUND_TRIP_EVERY};
-use crate::backoff::Backoff;
-use rumormq_gossip::probe::NetworkConditions;
 
 /// The most extra time that a slow or lossy link gets to answer a ping, before it counts as silent.
 const PING_EXTRA_TIMEOUT_MAX: Duration = Duration::from_millis(1500);

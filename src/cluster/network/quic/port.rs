@@ -16,11 +16,11 @@ use prometheus::IntCounter;
 use quinn::udp::{RecvMeta, Transmit};
 use quinn::{AsyncUdpSocket, UdpPoller};
 use rumormq_gossip::chitchat::Datagrams;
+use rumormq_machine::clock;
+use rumormq_machine::socket::{DatagramSocket, frame_header_bytes};
 use tokio::sync::Notify;
 
 use super::repeats::RepeatSpacing;
-use crate::machine::clock;
-use crate::machine::socket::{DatagramSocket, frame_header_bytes};
 
 /// The prefix of all QUIC connection identifiers, which tells QUIC packets from gossip. Gossip has `MQ` at that offset.
 pub(super) const QUIC_CONNECTION_ID_PREFIX: [u8; 2] = *b"ql";

@@ -11,6 +11,8 @@ use quinn::{
 };
 use ring::rand::SystemRandom;
 use ring::signature::Ed25519KeyPair;
+use rumormq_machine::clock;
+use rumormq_machine::pki::tls_cryptography;
 use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
 use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
@@ -20,8 +22,6 @@ use tokio_rustls::rustls::{self, DigitallySignedStruct, SignatureScheme};
 use super::congestion::LossTolerantCubicFactory;
 use super::port::QUIC_CONNECTION_ID_PREFIX;
 use crate::cluster::network::link_state::FAST;
-use crate::machine::clock;
-use crate::pki::tls_cryptography;
 
 /// The ALPN protocol name, which is also the TLS server name of every node.
 pub(super) const QUIC_ALPN_AND_SERVER_NAME: &str = "rumormq";

@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::probe::NetworkConditions;
+use rumormq_machine::clock;
 use tokio::sync::Notify;
 
 use super::{SendClass, SendDemand, SendGrant, SharedSendWindow};
 use crate::cluster::network::link_state::is_slow;
-use crate::machine::clock;
 
 /// The number of that sender, which no link has.
 const DIALS_SENDER_ID: u64 = u64::MAX;

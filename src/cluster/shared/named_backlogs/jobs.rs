@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use rumormq_mqtt::message::Message;
+use rumormq_mqtt::topic::SubscriptionFilter;
+
 use super::{NamedBacklog, NamedBacklogs};
 use crate::cluster::host::GroupBacklogEntry;
-use crate::message::Message;
-use crate::topic::SubscriptionFilter;
 
 /// The result of [`NamedBacklogs::append_job`].
 #[derive(Clone, Copy, Debug)]

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::history::HistoryTrackPages;
-use crate::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_storage::history::HistoryTrackPages;
 
 /// The prefix of the stored key of a history's backlog (a [`HistoryTrackPages`]): `$history/NAME/RECORDER/TRACK/BORN/COPY`.
 const HISTORY_BACKLOG_KEY_PREFIX: &str = "$history/";

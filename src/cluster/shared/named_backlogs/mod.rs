@@ -16,15 +16,16 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::backlog::{
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_mqtt::message::{DeletableMessages, MessageDiskCopySlot, StoredGroupBacklogEntry};
+use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::{
     Backlog, BacklogItem, BacklogReceiver, BacklogRemovalReason, BlockStore, CountedPublishIds, LossReason,
     MessageRun, MessageRunChanges, SavedMessageRuns, merge_entries_with_runs,
 };
+use rumormq_storage::history::{HistoryTrackPages, HistoryTracks};
+
 use crate::cluster::host::{DiskEntryHandle, GroupBacklogEntry, SharedMessage};
-use crate::history::{HistoryTrackPages, HistoryTracks};
-use crate::machine::clock::InstantWallConverter;
-use crate::message::{DeletableMessages, MessageDiskCopySlot, StoredGroupBacklogEntry};
-use crate::topic::SubscriptionFilter;
 pub use jobs::AppendedJob;
 pub use key::BacklogKey;
 pub use pages::StoredHistoryPage;

@@ -1,4 +1,4 @@
-//! The backlogs that have the [pages](crate::history::HistoryPage) of histories. No receiver waits for pages, so they are left
+//! The backlogs that have the [pages](rumormq_storage::history::HistoryPage) of histories. No receiver waits for pages, so they are left
 //! out wherever backlogs are counted or listed.
 //!
 //! A page's key is the timestamp of its last record. Each batch stores the new records as a small page. Small pages are
@@ -6,14 +6,15 @@
 
 use std::sync::Arc;
 
+use rumormq_machine::clock;
+use rumormq_mqtt::message::PublishId;
+use rumormq_mqtt::message::{ApplicationMessage, Message};
+use rumormq_storage::backlog::{Backlog, MessageRun};
+use rumormq_storage::history::ClosedHistoryPage;
+use rumormq_storage::history::{HistoryConfig, HistoryPage, HistoryTrackPages};
+
 use super::NamedBacklogs;
-use crate::backlog::{Backlog, MessageRun};
 use crate::cluster::host::GroupBacklogEntry;
-use crate::history::ClosedHistoryPage;
-use crate::history::{HistoryConfig, HistoryPage, HistoryTrackPages};
-use crate::machine::clock;
-use crate::message::PublishId;
-use crate::message::{ApplicationMessage, Message};
 
 /// The number of small pages in a history's backlog at which they are joined. A restart has to read all small pages.
 const SMALL_HISTORY_PAGES_MAX: usize = 1024;
@@ -62,7 +63,7 @@ impl NamedBacklogs {
     }
 
     /// Takes a history's track whose records lie in the future since the clock was set back, with the microseconds by
-    /// which it is ahead. See [`HistoryTracks::take_misdated`](crate::history::HistoryTracks::take_misdated).
+    /// which it is ahead. See [`HistoryTracks::take_misdated`](rumormq_storage::history::HistoryTracks::take_misdated).
     pub fn take_misdated(
         &mut self,
         earliest: u64,

@@ -1,13 +1,14 @@
 //! Sends early copies of a stream's urgent forwards.
 //!
 //! For example, forwards 1 to 6,000 wait, and 6,001 is an alarm. A copy of 6,001 goes at once, and the destination's sessions
-//! [take it ahead](crate::session). The forward itself keeps its place, so the stream answers for it as for any other.
+//! [take it ahead](rumormq_session). The forward itself keeps its place, so the stream answers for it as for any other.
 
 use std::collections::VecDeque;
 use std::time::Instant;
 
+use rumormq_storage::backlog::BacklogEntry;
+
 use super::{ForwardStream, OutgoingForward};
-use crate::backlog::BacklogEntry;
 use crate::cluster::wire::forward::ForwardPosition;
 
 /// No further copy is sent while this many bytes of copies are not confirmed.

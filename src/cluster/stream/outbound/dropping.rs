@@ -2,13 +2,16 @@
 
 use std::time::Instant;
 
+use rumormq_mqtt::message::JobLeaseId;
+use rumormq_storage::backlog::Overflow;
+use rumormq_storage::backlog::{
+    BacklogEntry, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason,
+};
+
 use super::ForwardStream;
-use crate::backlog::Overflow;
-use crate::backlog::{BacklogEntry, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::limits::ForwardLimits;
 use crate::cluster::stream::log::Forward;
-use crate::message::JobLeaseId;
 
 /// How many messages a live peer's buffer may hold beyond twice its limit. Clients may already have sent them when it
 /// was full.
@@ -121,11 +124,11 @@ impl ForwardStream {
     }
 
     /// Drops the unsent forwards in memory that have expired during a downtime.
-    pub fn drop_expired_in(&mut self, downtime: crate::backlog::LateDowntime, now: Instant) {
+    pub fn drop_expired_in(&mut self, downtime: rumormq_storage::backlog::LateDowntime, now: Instant) {
         self.drop_as_expired(self.next_to_send(), |message| downtime.has_ended(message, now));
     }
 
-    fn drop_as_expired(&mut self, from: u64, has_ended: impl Fn(&crate::message::Message) -> bool) {
+    fn drop_as_expired(&mut self, from: u64, has_ended: impl Fn(&rumormq_mqtt::message::Message) -> bool) {
         let is_expired = |forward: &Forward| forward.sequence >= from && has_ended(&forward.message);
         if self.log.loose().iter().any(is_expired) {
             for mut forward in self.log.take_if(is_expired) {

@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_machine::clock::InstantWallConverter;
+use rumormq_storage::backlog::{ClockSteps, MessageRun};
+
 use super::ForwardStream;
-use crate::backlog::{ClockSteps, MessageRun};
 use crate::cluster::stream::log::Forward;
-use crate::machine::clock::InstantWallConverter;
 
 /// A destination allows a forward's deletion within this time, unless it has failed, or a session elsewhere needs the
 /// forward.

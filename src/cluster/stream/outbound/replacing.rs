@@ -2,8 +2,9 @@
 
 use std::hash::Hash;
 
+use rumormq_storage::backlog::{BacklogEntry, LatestOnlyMessage, NewestMessages};
+
 use super::ForwardStream;
-use crate::backlog::{BacklogEntry, LatestOnlyMessage, NewestMessages};
 use crate::cluster::stream::log::Forward;
 
 impl ForwardStream {

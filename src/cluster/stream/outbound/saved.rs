@@ -4,12 +4,13 @@
 
 use std::time::Instant;
 
+use rumormq_custody::saver::REPLICA_DEFERRAL_MAX;
+use rumormq_storage::backlog::MessageRun;
+
 use super::ForwardStream;
 use super::paging::FORWARD_RELEASE_TIMEOUT;
-use crate::backlog::MessageRun;
 use crate::cluster::host::Receipt;
 use crate::cluster::stream::log::{Forward, ForwardLog, SavedForward};
-use crate::custody::saver::REPLICA_DEFERRAL_MAX;
 
 impl ForwardStream {
     /// Calls `save` for each forward that has changed since the last call: with the forward to write it, or with `None`
@@ -100,6 +101,9 @@ mod tests {
     use std::collections::BTreeMap;
     use std::time::Duration;
 
+    use rumormq_mqtt::message::Message;
+    use rumormq_mqtt::topic::Topic;
+
     use super::super::ForwardLimits;
     use std::sync::Arc;
 
@@ -107,8 +111,6 @@ mod tests {
     use crate::cluster::host::WaitingPublisher;
     use crate::cluster::stream::budget::ForwardBudget;
     use crate::cluster::wire::forward::PublishNumberAndStamp;
-    use crate::message::Message;
-    use crate::topic::Topic;
 
     struct Publisher;
 

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
+use rumormq_storage::backlog::{LossReason, UnknownLoss};
+
 use super::{HealthFindings, format_count_with_noun, guide, join_names};
 use crate::admin::view::NodeReport;
-use crate::backlog::{LossReason, UnknownLoss};
-use crate::thin::SmallCodeSort;
 
 /// The drops that clients and access rules ask for: QoS 0 for a client that is offline or a node that is down, expiry, and
 /// denial.
@@ -19,7 +19,7 @@ const SEEN: &str = "`rumormq backlogs --seen` clears this warning.";
 impl HealthFindings<'_> {
     pub(super) fn add_loss_findings(&mut self, unknown: &[UnknownLoss]) {
         let mut named = Vec::from_iter(self.reports().flat_map(|it| &it.losses));
-        named.small_code_sort_by_key(|it| Reverse(it.messages));
+        named.sort_by_key(|it| Reverse(it.messages));
         let texts = Vec::from_iter(
             named.iter().map(|it| format!("{} for {:?} ({})", it.messages, it.receiver, it.reason)),
         );

@@ -6,7 +6,6 @@ use rumormq_gossip::NodeName;
 
 use super::{HealthFindings, guide, join_names};
 use crate::admin::view::{ClusterState, MemberState, NodeOverview, NodeReport};
-use crate::thin::CollectBTree;
 
 impl HealthFindings<'_> {
     /// Finds nodes that are in each other's way. This is the cause of other findings, so it comes first.
@@ -23,7 +22,10 @@ impl HealthFindings<'_> {
             self.add(false, guide::MERGED, text, advice);
         }
         if let Some(absent) = join_names(
-            self.reports().filter_map(|it| it.invitation_waits_for.as_deref()).collect_set().into_iter(),
+            self.reports()
+                .filter_map(|it| it.invitation_waits_for.as_deref())
+                .collect::<BTreeSet<_>>()
+                .into_iter(),
         ) {
             let text = format!(
                 "A new node cannot join: {absent} is down or unreachable, and may have revoked its invitation."
@@ -68,7 +70,7 @@ impl HealthFindings<'_> {
 
     /// Returns the entries of a list in all reports, as a part of a sentence.
     fn join_reported_names(&self, list: fn(&NodeReport) -> &Vec<String>) -> Option<String> {
-        join_names(self.reports().flat_map(list).map(String::as_str).collect_set().into_iter())
+        join_names(self.reports().flat_map(list).map(String::as_str).collect::<BTreeSet<_>>().into_iter())
     }
 
     /// Adds that the node waits for its cluster, with the cause.
@@ -85,7 +87,7 @@ impl HealthFindings<'_> {
         let sites: BTreeSet<String> = with(MemberState::Dead)
             .filter(|node| is_gone(&node.site))
             .map(|node| format!("Site {}", node.site))
-            .collect_set();
+            .collect();
         let singles = Vec::from_iter(
             with(MemberState::Dead).filter(|node| !is_gone(&node.site)).map(node_name_with_address),
         );
@@ -125,14 +127,16 @@ impl HealthFindings<'_> {
             );
         }
         // A link to a node that does not answer at all is no fault of its other end.
-        let answering =
-            with(MemberState::Alive).filter(|it| it.report.is_some()).map(|it| &*it.name).collect_set();
+        let answering = with(MemberState::Alive)
+            .filter(|it| it.report.is_some())
+            .map(|it| &*it.name)
+            .collect::<BTreeSet<_>>();
         let links = self.reports().filter_map(|it| it.links.as_ref()).flatten();
         let broken =
             links.filter(|it| it.silent && answering.contains(&*it.from) && answering.contains(&*it.to));
         let broken = broken
             .map(|it| format!("from {} to {}", (&it.from).min(&it.to), (&it.from).max(&it.to)))
-            .collect_set();
+            .collect::<BTreeSet<_>>();
         if let Some(broken) = join_names(broken.iter().map(String::as_str)) {
             self.add(
                 false,

@@ -6,7 +6,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::rules::{ObjectFields, Row, RowTemplate, RuleFailure, Value};
+use rumormq_rules::{ObjectFields, Row, RowTemplate, RuleFailure, Value};
+
 use crate::sink::keys::InfluxKeys;
 use crate::sink::targets::times::{EXPECTED_TIME_FORMATS_HINT, time_value_to_unix_ns};
 

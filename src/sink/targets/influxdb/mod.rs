@@ -7,16 +7,15 @@ use std::collections::BTreeMap;
 use hyper::Method;
 use hyper::header::{CONTENT_TYPE, HeaderValue};
 use percent_encoding::utf8_percent_encode;
+use rumormq_machine::http_client::ServiceUrl;
+use rumormq_rules::{Row, RuleFailure};
 
 use self::line::InfluxLineFormat;
 use super::service::{HttpErrorResponse, SinkHttpService, check_url};
-use crate::http_client::ServiceUrl;
-use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::credentials::{SinkSecrets, URL_ESCAPED_CHARS};
 use crate::sink::keys::{InfluxKeys, ServerKeys};
 use crate::sink::writing::{SinkTarget, TargetConfirmation, TargetUnavailable, WriteFailure, WritePurpose};
-use crate::thin::CollectBTree;
 
 #[derive(Clone)]
 pub struct InfluxConfig {
@@ -125,5 +124,5 @@ fn rejected_lines_with_reasons(declined: &HttpErrorResponse) -> BTreeMap<usize, 
     let list = answer["message"].as_str().and_then(|text| text.split_once("errors encountered on line(s):"));
     let list = list.filter(|(before, _)| !before.contains(['\'', '"'])).map_or("", |(_, list)| list);
     let entries = answer["data"].as_array().into_iter().flatten().filter_map(of_entry);
-    entries.chain(list.lines().filter_map(of_text)).collect_map()
+    entries.chain(list.lines().filter_map(of_text)).collect::<BTreeMap<_, _>>()
 }

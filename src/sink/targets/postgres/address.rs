@@ -9,6 +9,8 @@ use std::time::Duration;
 
 use percent_encoding::percent_decode_str;
 use regex_lite::Regex;
+use rumormq_machine::pki::ServerCheck;
+use rumormq_machine::{socket, spawn_in};
 use tokio::task::JoinSet;
 use tokio_postgres::config::{Host, LoadBalanceHosts, SslMode, TargetSessionAttrs};
 use tokio_postgres::{Client, Config};
@@ -16,8 +18,6 @@ use tokio_postgres_rustls::MakeRustlsConnect;
 use tokio_rustls::rustls::{CertificateError, Error as TlsError};
 
 use super::errors::cause;
-use crate::machine::{socket, spawn_in};
-use crate::pki::ServerCheck;
 use crate::sink::credentials::SinkSecrets;
 use crate::sink::keys::{PostgresKeys, ServerKeys};
 use crate::sink::writing::TargetUnavailable;

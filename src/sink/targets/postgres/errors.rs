@@ -2,9 +2,9 @@
 
 use std::error::Error;
 
+use rumormq_rules::parse_rfc3339;
 use tokio_postgres::error::DbError;
 
-use crate::rules::parse_rfc3339;
 use crate::sink::writing::WriteFailureBlame;
 
 const DAY_NS: i128 = 86_400 * 1_000_000_000;
@@ -66,7 +66,7 @@ pub(super) fn cause(error: &tokio_postgres::Error) -> String {
             )
         }
         (Some(error), _) => format!("{} (SQLSTATE {})", error.message(), error.code().code()),
-        (None, Some(cause)) => format!("{error}: {}", crate::pki::explain_tls_error(cause)),
+        (None, Some(cause)) => format!("{error}: {}", rumormq_machine::pki::explain_tls_error(cause)),
         (None, None) => error.to_string(),
     }
 }

@@ -3,10 +3,10 @@
 use std::sync::LazyLock;
 
 use regex_lite::Regex;
+use rumormq_rules::{Row, RuleFailure, Value, parse_rfc3339, rfc3339};
 use serde::de::IgnoredAny;
 
 use super::table::{ColumnKind, TableSchema};
-use crate::rules::{Row, RuleFailure, Value, parse_rfc3339, rfc3339};
 use crate::sink::targets::times::time_value_to_unix_ns;
 
 /// A time with an offset, in the forms of ISO 8601 and of the server: date, minute, second, hours and minutes of the offset.

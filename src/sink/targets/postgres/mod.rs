@@ -26,11 +26,12 @@ use tokio_postgres::types::Type;
 
 use self::address::PostgresServers;
 pub(in crate::sink) use self::address::{move_tls_url_params_to_keys, server_check};
+use rumormq_machine::clock;
+use rumormq_rules::{Row, RuleFailure};
+
 use self::errors::{blame, cause};
 use self::item::{EncodedPostgresRow, RowShape};
 use self::table::{PostgresTableConfig, TableSchema};
-use crate::machine::clock;
-use crate::rules::{Row, RuleFailure};
 use crate::sink::SinkConfig;
 use crate::sink::credentials::SinkSecrets;
 use crate::sink::keys::{PostgresKeys, ServerKeys};

@@ -1,12 +1,12 @@
 //! The columns of a table, and the statement that writes rows to them.
 
+use rumormq_machine::clock;
 use tokio_postgres::Client;
 use tokio_postgres::error::{DbError, SqlState};
 use tokio_postgres::types::Type;
 
 use super::errors::cause;
 use super::item::RowShape;
-use crate::machine::clock;
 use crate::sink::keys::PostgresKeys;
 use crate::sink::writing::TargetUnavailable;
 

@@ -1,7 +1,7 @@
 //! Roles, limits and the state of single users.
 
-use rumormq::access::password::PasswordVerifier;
 use rumormq::codec::packet::{Connect, Packet};
+use rumormq_access::password::PasswordVerifier;
 use serde_json::json;
 use support::client::{Client, Q1, lasting, options, publish};
 use support::describe::describe;

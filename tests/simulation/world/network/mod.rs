@@ -14,8 +14,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::task::{Poll, Waker};
 
 use rumormq::emulation::{self, EndId, NetworkEmulator, StreamEvent};
-use rumormq::machine::mdns::MdnsService;
-use rumormq::machine::socket::SentPackets;
+use rumormq_machine::mdns::MdnsService;
+use rumormq_machine::socket::SentPackets;
 use support::random::Random;
 
 use super::{HostId, Millis};

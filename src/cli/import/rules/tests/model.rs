@@ -5,14 +5,15 @@
 
 use std::sync::Arc;
 
-use crate::access::Identity;
-use crate::access::acl::{Acl, AclRefusal};
-use crate::access::actions::TopicActionSet;
-use crate::access::origin::ClientConnectionInfo;
-use crate::access::rules::ClientAccessRules;
+use rumormq_access::Identity;
+use rumormq_access::acl::{Acl, AclRefusal};
+use rumormq_access::actions::TopicActionSet;
+use rumormq_access::origin::ClientConnectionInfo;
+use rumormq_access::rules::ClientAccessRules;
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+
 use crate::cli::import::rules::notes::AclImportDifference;
 use crate::cli::import::rules::{EmqxAclTranslation, translate_emqx_acl};
-use crate::topic::{Topic, TopicFilter};
 
 #[derive(Clone, Copy, Debug)]
 struct Client {

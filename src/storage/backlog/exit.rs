@@ -1,0 +1,188 @@
+//! The one function that is told of each removal of acknowledged messages. It reports losses, and traces all removals.
+//!
+//! The log has these events under the target `rumormq_custody`:
+//!
+//! | event | level | fields |
+//! |---|---|---|
+//! | a message gets its publish identifier | trace | `publish`, `topic`, and `crc32` of the payload |
+//! | messages leave a place | debug for a loss, else trace | `exit`, `reason`, `kind`, `receiver`, `messages`, `publishes`, and for a loss `certain` |
+//! | a loss is [unknown](super::UnknownLoss) | debug | `exit`, `reason`, `kind`, `receiver`, and the key `notice` |
+//! | a state machine reaches a state | trace | `machine`, `state` |
+
+use std::fmt;
+
+use rumormq_mqtt::message::PublishId;
+use rumormq_mqtt::topic::SubscriptionFilter;
+use tracing::Level;
+
+use super::{BlockStore, CountedPublishIds, LossReason};
+
+pub(crate) const BACKLOG_REMOVAL_LOG_TARGET: &str = "rumormq::custody";
+
+/// The reason why acknowledged messages are removed from a backlog or buffer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BacklogRemovalReason {
+    /// The receiver, or the node that holds the messages next, has confirmed them.
+    Receipt,
+    /// The receiver no longer wants the messages, or cannot have them. This is not a loss.
+    End(NoLongerOwedReason),
+    /// The messages will never arrive.
+    Loss(LossReason),
+    /// This node will not deliver the messages. It cannot know whether any receiver needed them, or got them elsewhere.
+    PossibleLoss(LossReason),
+}
+
+/// The reason why messages are not owed to a receiver any more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoLongerOwedReason {
+    /// The Message Expiry Interval has passed.
+    Expired,
+    /// The session has ended: by a clean start, with its connection, or after its expiry interval.
+    SessionEnded,
+    /// The client no longer has a subscription for the messages, or may not read them.
+    Unwanted,
+    /// The messages are larger than the client accepts.
+    TooLarge,
+    /// An operator has discarded the messages.
+    Discarded,
+}
+
+/// The receiver for which messages were kept.
+#[derive(Clone, Copy, Debug)]
+pub enum BacklogReceiver<'a> {
+    /// The session with this client identifier.
+    Client(&'a str),
+    /// A shared subscription, or the backlog of a sink.
+    Group(&'a SubscriptionFilter),
+    /// The readers of the history with this name.
+    History(&'a str),
+    /// A backlog on another node, under the name that the other node gave it.
+    Announced(&'a str),
+    /// The subscribers on the node with this name.
+    Node(&'a str),
+    /// The other broker of the bridge with this name.
+    Bridge(&'a str),
+    /// The receivers are unknown, because the stored entries cannot be read.
+    Unknown,
+}
+
+impl BlockStore {
+    /// Notes that this node has removed messages that it kept for a receiver. A loss is counted and reported. For other
+    /// exits, `publishes` is called only if the log level is trace. The caller may hold any lock.
+    #[inline(always)]
+    pub fn note_messages_removed(
+        &self,
+        exit: BacklogRemovalReason,
+        receiver: BacklogReceiver<'_>,
+        publishes: impl FnOnce() -> CountedPublishIds,
+    ) {
+        if matches!(exit, BacklogRemovalReason::Loss(_) | BacklogRemovalReason::PossibleLoss(_))
+            || tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE)
+        {
+            std::hint::cold_path();
+            self.report_messages_removed(exit, receiver, &publishes());
+        }
+    }
+
+    #[cold]
+    fn report_messages_removed(
+        &self,
+        exit: BacklogRemovalReason,
+        receiver: BacklogReceiver<'_>,
+        publishes: &CountedPublishIds,
+    ) {
+        let (kind, messages) = (receiver.kind(), publishes.count());
+        let (exit, reason) = match exit {
+            _ if messages == 0 => return,
+            BacklogRemovalReason::Receipt => ("receipt", None),
+            BacklogRemovalReason::End(reason) => ("end", Some(reason.label())),
+            BacklogRemovalReason::Loss(reason) | BacklogRemovalReason::PossibleLoss(reason) => {
+                let certain = matches!(exit, BacklogRemovalReason::Loss(_));
+                self.losses.add((reason, certain), receiver.to_string(), publishes);
+                let (exit, reason) = ("loss", reason.label());
+                return tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, certain, kind, %receiver, messages, %publishes);
+            }
+        };
+        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, kind, %receiver, messages, %publishes);
+    }
+}
+
+/// Logs a message's publish identifier with its topic and checksum, because later trace events show only the
+/// identifier.
+#[inline(always)]
+pub fn trace_publish_identity(publish: PublishId, topic: &str, payload: &[u8]) {
+    #[cold]
+    fn trace(PublishId { origin, number }: PublishId, topic: &str, payload: &[u8]) {
+        let crc32 = crc32fast::hash(payload);
+        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, publish = %format_args!("{origin:x}:{number}"), topic, crc32);
+    }
+    if tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE) {
+        trace(publish, topic, payload);
+    }
+}
+
+impl NoLongerOwedReason {
+    fn label(self) -> &'static str {
+        match self {
+            NoLongerOwedReason::Expired => "expired",
+            NoLongerOwedReason::SessionEnded => "session_ended",
+            NoLongerOwedReason::Unwanted => "unwanted",
+            NoLongerOwedReason::TooLarge => "too_large",
+            NoLongerOwedReason::Discarded => "discarded",
+        }
+    }
+}
+
+impl BacklogReceiver<'_> {
+    fn kind(self) -> &'static str {
+        match self {
+            BacklogReceiver::Client(_) => "client",
+            BacklogReceiver::Group(share) if share.share.is_some() => "group",
+            BacklogReceiver::Group(_) => "sink",
+            BacklogReceiver::History(_) => "history",
+            BacklogReceiver::Announced(_) => "backlog",
+            BacklogReceiver::Node(_) => "node",
+            BacklogReceiver::Bridge(_) => "bridge",
+            BacklogReceiver::Unknown => "unknown",
+        }
+    }
+}
+
+impl fmt::Display for BacklogReceiver<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            BacklogReceiver::Client(name)
+            | BacklogReceiver::Node(name)
+            | BacklogReceiver::Announced(name) => f.write_str(name),
+            BacklogReceiver::Group(share) => share.fmt(f),
+            BacklogReceiver::History(name) => write!(f, "history {name}"),
+            BacklogReceiver::Bridge(name) => write!(f, "bridge {name}"),
+            BacklogReceiver::Unknown => f.write_str("the data directory"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_loss_is_announced_and_it_names_its_receiver_and_publishes() {
+        let blocks = BlockStore::default();
+        let of = |numbers: &[u64]| -> CountedPublishIds {
+            numbers.iter().map(|&number| Some(PublishId { origin: 10, number })).collect()
+        };
+        let (lost, client) = (BacklogRemovalReason::Loss(LossReason::Budget), BacklogReceiver::Client("c"));
+        blocks.note_messages_removed(BacklogRemovalReason::Receipt, client, || of(&[1]));
+        blocks.note_messages_removed(BacklogRemovalReason::End(NoLongerOwedReason::Expired), client, || {
+            of(&[2])
+        });
+        blocks.note_messages_removed(lost, BacklogReceiver::Node("n"), CountedPublishIds::default);
+        assert_eq!((blocks.losses.take_unreported().len(), blocks.losses.unshared().unseen.messages), (0, 0));
+        blocks.note_messages_removed(lost, client, || of(&[3, 4]));
+        blocks.note_messages_removed(lost, client, || of(&[5, 9]));
+        let [loss] = &blocks.losses.take_unreported()[..] else { panic!("one receiver has one loss") };
+        assert_eq!((loss.receiver.as_deref(), &*loss.publishes.to_string()), (Some("c"), "a:3-5 a:9"));
+        assert_eq!(blocks.losses.unshared().unseen.messages, 4);
+    }
+}
