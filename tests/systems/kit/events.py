@@ -1,4 +1,4 @@
-"""Events on a shared channel, while each node sends a reading a second. `tests/simulation/disturbances.rs` describes them."""
+"""Events on a shared channel, while each node sends a reading a second. `tests/simulation/scenarios/disturbances.rs` describes them."""
 
 import itertools
 import math

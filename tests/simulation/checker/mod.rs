@@ -1,0 +1,199 @@
+//! Judges a history by the promises of `docs/reference/delivery.md`. [`excuses`] has that page's exceptions.
+//!
+//! Only [`liveness`] has deadlines. All else is judged when nothing waits any more.
+
+mod balance;
+#[cfg(test)]
+mod controls;
+mod destruction;
+mod excuses;
+mod liveness;
+mod messages;
+mod reach;
+mod records;
+mod reports;
+mod sessions;
+mod tally;
+
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+use crate::harness::device::Habit;
+use crate::harness::history::{DeviceId, History};
+use balance::Exits;
+use excuses::Excuses;
+pub use reach::NEW_LINE;
+pub use records::CLOCKS_KNOWN;
+pub use tally::WIDTHS_MAX;
+use tally::{Tally, is_unexcused};
+
+/// A promise that can be broken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Broken {
+    /// An acknowledged message has not arrived at a receiver, and no node has announced that.
+    Lost,
+    /// A node has announced a loss without a cause, or does not show it to the operator.
+    Announced,
+    /// A node has announced the loss of a message that has arrived or was owed to nobody, and could have known that.
+    FalseAlarm,
+    /// A good job is a dead letter.
+    Condemned,
+    /// A message with QoS 0 or 2 has arrived more than once.
+    Doubled,
+    /// A message has arrived after its expiry.
+    Outdated,
+    /// A message has overtaken an earlier one of its publisher's connection, or a record one of its publisher.
+    Reordered,
+    /// A reader was told of a gap, although no record has reached a limit, or was not told of one.
+    Gap,
+    /// A message of `local_topics` has arrived in another site, or a message at a device that may not read it.
+    Leaked,
+    /// An answer was slow in the calm phase.
+    Stalled,
+    /// A publish has no answer at the end.
+    Unanswered,
+    /// A device was told that it has no session.
+    SessionGone,
+    /// A subscription is missing, or one is back that the device had ended.
+    Subscription,
+    /// A device was disconnected for no reason, or is not connected at the end.
+    Disconnected,
+    /// A will was published twice, without reason, or not at all.
+    SecondWill,
+    FalseWill,
+    MissingWill,
+    /// A retained message is not the latest one, or says that a connected device is offline.
+    Retained,
+    /// The last retained publish that a subscriber has got is not the topic's retained message.
+    LastValue,
+    /// An operator's change of the configuration or of a user is not in force at the end.
+    Undone,
+    /// A node does not see a member alive at the end.
+    Apart,
+    /// Two nodes of a site have different tables at the end, or a node says that it has not converged.
+    Diverged,
+    /// A node has no replica of its sessions at the end.
+    NoCopy,
+    /// A node still keeps the routes of an earlier start of a member at the end.
+    Unsettled,
+    /// A node counts bytes of backlogs at the end, although nothing waits.
+    Accounting,
+}
+
+#[derive(Debug)]
+pub struct Finding {
+    pub broken: Broken,
+    /// The device that has noticed it.
+    pub device: Option<DeviceId>,
+    pub text: String,
+}
+
+/// Collects the findings of one history.
+struct Judge<'a> {
+    history: &'a History,
+    excuses: Excuses<'a>,
+    exits: Exits<'a>,
+    tally: Tally,
+    findings: Vec<Finding>,
+}
+
+impl Judge<'_> {
+    fn find(&mut self, broken: Broken, device: DeviceId, text: String) {
+        self.findings.push(Finding { broken, device: Some(device), text });
+    }
+
+    /// Judges what the nodes show at the end.
+    fn end_state(&mut self) {
+        let history = self.history;
+        let mut find = |broken, text| self.findings.push(Finding { broken, device: None, text });
+        history
+            .end
+            .apart
+            .iter()
+            .for_each(|(node, member)| find(Broken::Apart, format!("n{node} misses {member}")));
+        history.end.diverged.iter().for_each(|text| find(Broken::Diverged, text.clone()));
+        for (node, copies) in history.end.copies.iter().filter(|(_, copies)| **copies < 2) {
+            find(Broken::NoCopy, format!("n{node} says session_copies {copies}"));
+        }
+        for node in &history.end.unsettled {
+            find(Broken::Unsettled, format!("n{node} has two starts of one member"));
+        }
+        history
+            .end
+            .leaks
+            .iter()
+            .for_each(|node| find(Broken::Accounting, format!("n{node} counts memory for backlogs")));
+        for (node, decision, is_in_force) in &history.end.decisions {
+            if is_unexcused!(self.tally, Undone, !is_in_force, {
+                DestroyedReplica => self.excuses.is_destroyed(decision.node, decision.at) || self.excuses.is_wiped_before_spread(decision.node, decision.at),
+            }) {
+                find(Broken::Undone, format!("n{node} lacks {decision:?}"));
+            }
+        }
+    }
+}
+
+/// Returns all broken promises.
+pub fn findings(history: &History) -> Vec<Finding> {
+    judge(history, Tally::default()).0
+}
+
+/// Like [`findings`], with the excuses that the history has needed.
+pub fn verdict(history: &History) -> (Vec<Finding>, Tally) {
+    judge(history, Tally { measures_widths: true, ..Tally::default() })
+}
+
+fn judge(history: &History, tally: Tally) -> (Vec<Finding>, Tally) {
+    let mut judge = Judge {
+        history,
+        excuses: Excuses::of(history),
+        exits: Exits::of(history),
+        tally,
+        findings: Vec::new(),
+    };
+    for (device, habit) in history.devices.iter().enumerate() {
+        match habit {
+            Habit::Reader(_) => judge.records(device),
+            _ => judge.deliveries(device),
+        }
+        // Twins take one session from each other, a slow or flawed worker does not keep its connection, and the faults
+        // of boxes are no incidents.
+        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Flawed(_)) && !habit.is_remote() {
+            judge.connections(device);
+        }
+        if !habit.is_guest() {
+            judge.retained(device);
+        }
+    }
+    judge.balance();
+    judge.gaps();
+    judge.announcements();
+    judge.false_alarms();
+    judge.leaks();
+    judge.expiries();
+    judge.jobs();
+    judge.answers_in_time();
+    judge.answers_at_all();
+    judge.wills();
+    judge.last_values();
+    judge.end_state();
+    (judge.findings, judge.tally)
+}
+
+/// Returns some findings of each kind, and the connections of the first device among them.
+pub fn report(history: &History, findings: &[Finding]) -> String {
+    let mut kinds: BTreeMap<Broken, Vec<&Finding>> = BTreeMap::new();
+    findings.iter().for_each(|finding| kinds.entry(finding.broken).or_default().push(finding));
+    let mut report = String::new();
+    for (broken, findings) in &kinds {
+        let _ = writeln!(report, "FINDING {broken:?}: {}", findings.len());
+        for finding in findings.iter().step_by(findings.len().div_ceil(4)) {
+            let _ = writeln!(report, "  {}", finding.text);
+        }
+    }
+    let device = kinds.values().find_map(|findings| findings[0].device);
+    for (id, _) in device.into_iter().flat_map(|device| history.connections_of(device)) {
+        let _ = writeln!(report, "{}", history.connection(id));
+    }
+    report
+}

@@ -1,0 +1,232 @@
+//! Judges what belongs to connections: Session Present, their ends, wills, and retained messages.
+
+use std::ops::Range;
+
+use super::excuses::TAKEOVER;
+use super::reach::is_apart;
+use super::tally::is_unexcused;
+use super::{Broken, Judge};
+use crate::harness::history::{Connection, ConnectionId, DeviceId, End, Incident, Kind, Seconds};
+use crate::harness::operator::Fault;
+use crate::harness::world::Millis;
+
+/// The longest time until a node notices that a connection has ended, and publishes its will.
+pub const WILL_MAX: Millis = 30_000;
+
+impl Judge<'_> {
+    /// Judges the connections of one device.
+    pub(super) fn connections(&mut self, device: DeviceId) {
+        let history = self.history;
+        // Since when the device has had a session with its subscriptions.
+        let mut since = None;
+        for (id, connection) in history.connections_of(device) {
+            let Some((opened, is_present)) = connection.opened else { continue };
+            if let Some(since) = since
+                && is_unexcused!(self.tally, SessionGone, !is_present, {
+                    OlderReplica => self.excuses.may_miss_session(device, connection.node, &(connection.asked..opened + 1)),
+                    DestroyedReplica => self.excuses.may_forget(device, &(since..opened)),
+                })
+            {
+                self.find(Broken::SessionGone, device, history.connection(id));
+            }
+            // A session that was present has outlived all faults until then, unless a partition hides their effect.
+            let confirmed = since
+                .filter(|_| is_present)
+                .map(|it: Millis| it.max(history.troubled_since(connection.asked)));
+            since = confirmed.or(connection.subscribed).filter(|_| history.devices[device].lasts());
+            if self.is_disconnected_without_reason(id, connection) {
+                self.find(Broken::Disconnected, device, history.connection(id));
+            }
+        }
+        if history.connections_of(device).last().is_none_or(|(_, last)| last.ended.is_some()) {
+            self.find(Broken::Disconnected, device, format!("d{device} is not connected at the end"));
+        }
+    }
+
+    fn is_disconnected_without_reason(&self, id: ConnectionId, connection: &Connection) -> bool {
+        let (history, excuses, &Connection { device, node, asked, .. }) =
+            (self.history, &self.excuses, connection);
+        let Some((ended, end)) = connection.ended else { return false };
+        // A node that has published the will in a partition may itself be away at the heal, and tells of it later.
+        let has_will = || {
+            history.faults_in(asked..ended + 1).filter(|it| history.isolates(it, node)).any(|it| {
+                history.wills.iter().any(|(_, of)| *of == id)
+                    || it.time.start + TAKEOVER <= ended.min(it.time.end + history.notice)
+                    || excuses.may_forget(0, &(it.time.start..Millis::MAX))
+                        && history.lasting(it).end + WILL_MAX > ended
+                    || self.exits.is_lost_for(&format!("offline {id}"), 0)
+            })
+        };
+        // The other side of a partition may have published the will of the device's connection before this one.
+        let has_earlier_will = || {
+            let earlier =
+                history.connections[..id].iter().rfind(|it| it.device == device && it.opened.is_some());
+            let left =
+                earlier.and_then(|it| it.ended).filter(|(_, end)| *end != End::Goodbye).map(|(at, _)| at);
+            let heals =
+                |it: &Incident| is_apart(it) && (it.time.end..history.lasting(it).end).contains(&ended);
+            let is_unaware =
+                || ended < asked + history.notice && excuses.may_miss_session(device, node, &(asked..ended));
+            left.is_some_and(|at| history.faults_in(at..asked + 1).any(heals) || is_unaware())
+        };
+        // A CONNECT that the device has given up counts as the newest when its node gets to it.
+        let is_overtaken = || {
+            let given_up =
+                history.connections[..id].iter().filter(|it| it.device == device && it.opened.is_none());
+            given_up.rev().take(1).any(|it| excuses.arrives_after(it.node, it.asked, ended))
+        };
+        is_unexcused!(self.tally, Disconnected, end == End::Lost, {
+            NodeDown => excuses.is_down_for_clients(node, asked, ended),
+            FullDisk => excuses.is_full(node, &(ended..ended + 1)),
+            WillInPartition => has_will() || has_earlier_will(),
+            LateArrival => is_overtaken(),
+            NoCommonTime => excuses.is_skewed(&(asked..asked + 1)),
+        })
+    }
+
+    /// Judges the wills that the first device has got.
+    pub(super) fn wills(&mut self) {
+        let history = self.history;
+        let all = history.connections.iter().enumerate();
+        for (id, connection) in all.filter(|(_, it)| !history.devices[it.device].is_guest()) {
+            let times: Vec<Millis> =
+                history.wills.iter().filter(|(_, of)| *of == id).map(|(at, _)| *at).collect();
+            let faults = [
+                (Broken::SecondWill, self.is_will_doubled(connection, &times)),
+                (Broken::FalseWill, self.is_will_false(connection, &times)),
+                (Broken::MissingWill, self.is_will_missing(id, &times)),
+            ];
+            if let Some((broken, _)) = faults.into_iter().find(|it| it.1) {
+                let times: Vec<_> = times.iter().map(|at| Seconds(*at).to_string()).collect();
+                let text = format!("{} has wills at [{}]", history.connection(id), times.join(", "));
+                self.find(broken, connection.device, text);
+            }
+        }
+    }
+
+    fn is_will_doubled(&self, connection: &Connection, times: &[Millis]) -> bool {
+        let Some(&first) = times.first() else { return false };
+        let (history, excuses, node) = (self.history, &self.excuses, connection.node);
+        let ended = connection.ended.map_or(first, |(at, _)| at);
+        let time = ended.min(first)..first + 1;
+        // Both sides of a partition may publish the will of a connection that ends in it.
+        let is_on_both_sides =
+            |at: Millis| history.faults_in(at..at + history.notice).any(|it| history.isolates(it, node));
+        let mut outages = history.incidents.iter().filter(|it| it.node == node && it.fault.ends_process());
+        let returned = outages.find(|it| it.time.contains(&ended)).map(|it| it.time.end);
+        // The node may have written its will, and crashed before its keeper knew.
+        let is_before_crash = || {
+            history.incidents.iter().any(|it| {
+                it.node == node
+                    && matches!(it.fault, Fault::Kill | Fault::PowerOff)
+                    && (ended..ended + history.notice).contains(&it.time.start)
+                    && it.time.end > it.time.start + TAKEOVER
+            })
+        };
+        is_unexcused!(self.tally, SecondWill, times.len() > 1, {
+            SecondWill => is_on_both_sides(ended) || is_on_both_sides(first) || returned.is_some_and(is_on_both_sides) || is_before_crash(),
+            OlderReplica => excuses.is_on_older_replica(0, first),
+            DestroyedReplica => [0, connection.device].into_iter().any(|it| excuses.may_revert(it, &time)),
+            OldDirectory => excuses.is_in_old_directory(connection.asked, first),
+            Damage => excuses.may_damage(&time),
+        })
+    }
+
+    fn is_will_false(&self, connection: &Connection, times: &[Millis]) -> bool {
+        let (history, excuses, &Connection { device, node, asked, .. }) =
+            (self.history, &self.excuses, connection);
+        let ended = match connection.ended {
+            None => times.first().copied().unwrap_or(Millis::MAX - history.notice),
+            Some((ended, End::Goodbye)) => ended,
+            Some(_) => return false,
+        };
+        let faults =
+            || history.faults_in(ended..ended + history.notice).filter(|_| connection.ended.is_some());
+        is_unexcused!(self.tally, FalseWill, !times.is_empty(), {
+            WillInPartition => faults().any(|it| history.isolates(it, node)),
+            NodeDown => connection.ended.is_some() && excuses.is_down_for_clients(node, asked, ended + history.notice),
+            DestroyedReplica => [0, device].into_iter().any(|it| excuses.may_revert(it, &(ended..ended + 1))),
+            OldDirectory => excuses.is_in_old_directory(asked, ended),
+            Damage => excuses.may_damage(&(ended..ended + 1)),
+        })
+    }
+
+    fn is_will_missing(&self, id: ConnectionId, times: &[Millis]) -> bool {
+        let (connection, excuses) = (&self.history.connections[id], &self.excuses);
+        let Some((ended, End::Vanished)) = connection.ended else { return false };
+        let due = excuses.is_unattended_until(connection.node, ended) + WILL_MAX;
+        let mut later = self.history.connections.iter().filter(|it| it.device == connection.device);
+        // A node that has not noticed the end takes the next connection for a takeover, and that needs no will.
+        if later.any(|later| (ended..due).contains(&later.asked)) {
+            return false;
+        }
+        let time = self.history.troubled_since(ended)..excuses.split_until(due);
+        is_unexcused!(self.tally, MissingWill, times.is_empty(), {
+            ReportedByName => self.exits.is_lost_for(&format!("offline {id}"), 0),
+            DestroyedReplica => excuses.is_destroyed(connection.node, ended)
+                || [0, connection.device].into_iter().any(|it| excuses.may_forget(it, &time)),
+        })
+    }
+
+    /// Compares the last announcements that devices have got with the retained messages of their nodes.
+    pub(super) fn last_values(&mut self) {
+        let history = self.history;
+        for ((device, topic), last) in &history.last_values {
+            let node = history.connections_of(*device).last().expect("it has got a message").1.node;
+            let Some(retained) = history.retained.get(&node).and_then(|all| all.get(topic)) else { continue };
+            if is_unexcused!(self.tally, LastValue, retained != last, {
+                // Wills have QoS 2.
+                NoCorrection => retained.starts_with("offline"),
+                ReportedByName => self.exits.is_lost_for(retained, *device),
+            }) {
+                let text = format!("d{device} has {last:?} for {topic}, and n{node} {retained:?}");
+                self.find(Broken::LastValue, *device, text);
+            }
+        }
+    }
+
+    /// Judges the retained messages of one device, on all nodes.
+    pub(super) fn retained(&mut self, device: DeviceId) {
+        let history = self.history;
+        let Some((connection, last)) = history.connections_of(device).last() else { return };
+        let online = format!("online {connection}");
+        let own = history
+            .messages
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| it.from == device && it.kind == Kind::Reading);
+        let reading =
+            own.filter_map(|(id, message)| Some((id, message.sent[0].0, message.acknowledged?))).next_back();
+        let announced: Range<Millis> = last.asked..last.asked + history.notice;
+        for (node, retained) in &history.retained {
+            let status = retained.get(&format!("status/{device}"));
+            if is_unexcused!(self.tally, Retained, status != Some(&online), {
+                NoCommonTime => self.excuses.is_skewed(&announced),
+                DestroyedReplica => self.excuses.is_destroyed(last.node, last.asked),
+                ReportedUnjoined => self.excuses.is_unjoined(last.node, last.asked),
+                FullDisk => self.excuses.is_full(last.node, &announced),
+            }) {
+                let text = format!("n{node} has {status:?} for {}", history.connection(connection));
+                self.find(Broken::Retained, device, text);
+            }
+            let Some((id, sent, acknowledged)) = reading else { continue };
+            let is_late = |older: usize| {
+                let mut attempts = history.messages[older].sent.iter();
+                attempts.any(|(at, on)| self.excuses.arrives_after(history.connections[*on].node, *at, sent))
+            };
+            let value =
+                retained.get(&format!("reading/{device}")).and_then(|text| text.parse::<usize>().ok());
+            let origins = || history.messages[id].sent.iter().map(|(_, on)| history.connections[*on].node);
+            if is_unexcused!(self.tally, Retained, value < Some(id), {
+                NoCommonTime => self.excuses.is_skewed(&(sent..acknowledged + 1)),
+                ReportedWithNode => origins().any(|it| self.excuses.is_destroyed(it, acknowledged))
+                    && self.excuses.is_reported_with_node(id, device),
+                LateArrival => value.is_some_and(is_late),
+                AllStateLost => self.excuses.is_all_lost_after(sent),
+            }) {
+                let text = format!("n{node} has {value:?} for {}", history.message(id, device));
+                self.find(Broken::Retained, device, text);
+            }
+        }
+    }
+}

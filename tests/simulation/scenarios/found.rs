@@ -1,0 +1,242 @@
+//! Short forms of the seeds in which the search has found a fault.
+
+use rumormq::config::{Config, TransportChoice};
+use rumormq::emulation::NetworkProfile;
+
+use crate::harness::isolation::{isolated, run_if_isolated};
+use crate::harness::journal::Journal;
+use crate::harness::mqtt::EXPIRY_SECS;
+use crate::harness::nodes::Nodes;
+use crate::harness::script::{SOON, Script};
+use crate::scenarios::histories::{self, declare, expect, start_reader};
+use crate::scenarios::laws::{gets, leave_session, notices, publish, stop};
+use crate::scenarios::networks::{MINUTE, named};
+use crate::scenarios::rules::lasting;
+use crate::scenarios::search::run_seeds;
+
+/// Returns whether the losses so far are reported as certain, without repeats.
+fn certainties() -> Vec<bool> {
+    let mut all = Vec::from_iter(Journal::so_far().losses().map(|it| it.is_certain));
+    all.dedup();
+    all
+}
+
+fn lose_second_node(script: &mut Script) {
+    script.nodes.world.run(1_000);
+    script.nodes.world.power_off(2);
+    script.nodes.world.run(SOON);
+    assert!(script.nodes.forget(2));
+    script.nodes.world.run(SOON);
+}
+
+/// No packet tells the peers that the QUIC links of the last start have ended.
+#[test]
+#[ignore = "slow"]
+fn a_node_that_reboots_at_once_on_a_lossy_network_keeps_its_name() {
+    if !run_if_isolated(|seed| {
+        let network = NetworkProfile { loss_percent: 30.0, ..named("lan") };
+        let uses_quic = |config: &mut Config| config.cluster_transport = TransportChoice::Quic;
+        let script = &mut Script::configured_on(seed, 2, network, MINUTE, uses_quic);
+        script.nodes.world.run(MINUTE);
+        script.nodes.world.power_off(2);
+        script.start(2);
+        script.await_converged(MINUTE);
+    }) {
+        run_seeds(1..=20);
+    }
+}
+
+/// The node takes a later incarnation at its first link. Another peer may have seen the first one by then.
+#[test]
+#[ignore = "slow"]
+fn a_node_without_a_disk_that_starts_in_the_past_has_lost_nothing() {
+    if !run_if_isolated(|seed| {
+        let nodes = Nodes::new(seed, false);
+        nodes.world.network().emulate(named("radio"));
+        let script = &mut Script::with_nodes(nodes, 3, MINUTE);
+        leave_session(script, 2, "c", "t");
+        script.nodes.world.run(SOON);
+        stop(script, 2);
+        script.nodes.world.set_clock(2, -300_000);
+        script.start(2);
+        script.nodes.world.run(MINUTE / 2);
+        assert_eq!(notices(script), [""; 0]);
+    }) {
+        run_seeds(1..=20);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn messages_of_a_session_from_a_replica_are_only_possibly_lost() {
+    isolated(|seed| {
+        Journal::begin();
+        let script = &mut Script::new(seed, 2, |config| {
+            (config.backlog_memory, config.backlog_disk) = (24 << 10, 3 << 10);
+        });
+        leave_session(script, 2, "c", "t");
+        publish(script, 2, "t", 0..5);
+        lose_second_node(script);
+        publish(script, 1, "t", 5..1000);
+        script.nodes.world.run(SOON);
+        assert_eq!(certainties(), [false]);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn jobs_from_a_replica_are_only_possibly_lost() {
+    isolated(|seed| {
+        Journal::begin();
+        let script = &mut Script::new(seed, 2, |config| {
+            config.queue.push(toml::from_str("name = 'q'\nfilter = 't'\nmax_age = '1m'").expect("a queue"));
+        });
+        publish(script, 2, "t", 0..5);
+        lose_second_node(script);
+        publish(script, 1, "t", 5..10);
+        script.nodes.world.run(2 * MINUTE);
+        assert_eq!(certainties(), [false, true]);
+    });
+}
+
+/// The other nodes vouch for the last start until they have noticed its end.
+#[test]
+#[ignore = "slow"]
+fn a_reboot_behind_a_satellite_is_no_conflict_of_names() {
+    if !run_if_isolated(|seed| {
+        let script = &mut Script::on_network(seed, 3, named("satellite"), 3 * MINUTE);
+        script.nodes.world.run(MINUTE);
+        script.nodes.world.power_off(3);
+        script.nodes.start(3);
+        let has_conflict =
+            |nodes: &mut Nodes| (1..=3).any(|it| nodes.metric(it, "name_conflicts") > Some(0.0));
+        assert!(!script.nodes.run_until(2 * MINUTE, has_conflict));
+    }) {
+        run_seeds(1..=6);
+    }
+}
+
+/// The peer wakes with the link to the former start, and has had no time to test it.
+#[test]
+#[ignore = "slow"]
+fn a_reboot_beside_a_suspended_peer_is_no_conflict_of_names() {
+    if !run_if_isolated(|seed| {
+        let network = NetworkProfile { nodes: 2, round_trip_ms: 80, ..NetworkProfile::default() };
+        // With TCP, the new start's kernel would reset the former link.
+        let script = &mut Script::configured_on(seed, 2, network, MINUTE, |config| {
+            config.cluster_transport = TransportChoice::Quic
+        });
+        script.nodes.world.run(MINUTE);
+        script.nodes.world.power_off(2);
+        script.nodes.start(2);
+        script.nodes.world.run(1_500);
+        script.nodes.world.pause(1);
+        script.nodes.world.run(6_500);
+        script.nodes.world.resume(1);
+        script.awaits("the new start is ready", MINUTE, |it| it.nodes.is_ready(2));
+        script.await_converged(MINUTE);
+    }) {
+        run_seeds(1..=3);
+    }
+}
+
+/// The first start's claim is still known, and only the second start's replica is taken over.
+#[test]
+#[ignore = "slow"]
+fn a_session_that_returns_to_a_node_after_two_quick_restarts_is_not_lost() {
+    if !run_if_isolated(|seed| {
+        Journal::begin();
+        let nodes = Nodes::new(seed, false);
+        nodes.world.network().emulate(named("satellite"));
+        let script = &mut Script::with_nodes(nodes, 3, 3 * MINUTE);
+        script.nodes.world.run(MINUTE);
+        script.connect(3, lasting("c"));
+        script.nodes.world.run(MINUTE / 2);
+        for _ in 0..2 {
+            script.nodes.world.kill(3);
+            script.nodes.start(3);
+            script.awaits("the node is ready", MINUTE, |script| script.nodes.is_ready(3));
+        }
+        script.connect(3, lasting("c"));
+        script.nodes.world.run(2 * MINUTE);
+        assert!(Journal::so_far().reports().all(|it| it.kind != "client"));
+    }) {
+        run_seeds(1..=6);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_reader_gets_the_records_of_a_leaving_node_before_its_slow_keeper_has_them() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |config| declare(config, ""));
+        let keeper = script.keeper_of(2);
+        let other = 4 - keeper;
+        let reader = start_reader(script, other, "reader");
+        script.nodes.world.run(SOON);
+        script.nodes.world.kill(reader.host);
+        histories::publish(script, 2, 0..5);
+        histories::publish(script, other, 5..10);
+        script.nodes.world.disk(keeper).slowness = 1_500;
+        assert!(script.nodes.leave(2, false));
+        script.nodes.world.run(100);
+        let reader = script.connect(other, lasting("reader"));
+        expect(script, &reader, 0..10);
+    });
+}
+
+/// The first node takes its claim back before it has heard of the second one's, and so hides that, too.
+#[test]
+#[ignore = "slow"]
+fn a_session_finds_its_client_after_an_abandoned_connect_on_another_node() {
+    isolated(|seed| {
+        for retries_after in [50, 200, 400, 800] {
+            let script = &mut Script::new(seed, 4, |_| {});
+            leave_session(script, 1, "c", "a");
+            publish(script, 1, "a", 0..5);
+            let holders = [1, script.keeper_of(1)];
+            let others = Vec::from_iter((1..=4).filter(|it| !holders.contains(it)));
+            let (first, second) = (others[0], others[1]);
+            script.separate(&holders, &others, true);
+            script.separate(&[first], &[second], true);
+            let abandoned = script.begin_connect(first, lasting("c"), EXPIRY_SECS);
+            script.nodes.world.run(retries_after);
+            script.nodes.world.kill(abandoned.host);
+            let client = script.connect(second, lasting("c"));
+            script.subscribe(&client, "a");
+            script.nodes.world.run(SOON);
+            script.separate(&[first], &[second], false);
+            script.nodes.world.run(4 * SOON);
+            script.separate(&holders, &others, false);
+            gets(script, &client, 0..5, MINUTE);
+        }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_session_that_a_forgotten_node_has_claimed_but_not_received_is_no_loss() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, |_| {});
+        let keeper = script.keeper_of(4);
+        let holders = Vec::from_iter((1..=3).filter(|it| *it != keeper));
+        let sessions = Vec::from_iter(holders.iter().copied().zip(["c", "d"]));
+        sessions.iter().for_each(|(holder, id)| leave_session(script, *holder, id, "a"));
+        publish(script, 1, "a", 0..5);
+        script.separate(&holders, &[4], true);
+        let clients =
+            Vec::from_iter(sessions.iter().map(|(_, id)| script.begin_connect(4, lasting(id), EXPIRY_SECS)));
+        script.nodes.world.run(300);
+        clients.iter().for_each(|client| script.nodes.world.kill(client.host));
+        script.nodes.world.power_off(4);
+        script.nodes.world.run(SOON);
+        assert!(script.nodes.forget(4));
+        script.nodes.world.run(4 * SOON);
+        let notices = notices(script);
+        assert!(notices.iter().all(|it| !it.starts_with("n4 session")), "{notices:?}");
+        for (_, id) in sessions {
+            let client = script.connect(1, lasting(id));
+            gets(script, &client, 0..5, SOON);
+        }
+    });
+}
