@@ -150,8 +150,8 @@ fn the_operators_publish_reaches_the_clients_of_all_nodes() {
 
 /// Answers also arrive through a third node. Nodes that cannot be asked are listed.
 #[test]
-#[ignore = "slow"]
-fn parts_are_not_taken_for_the_whole() {
+#[ignore = "timed"]
+fn timed_parts_are_not_taken_for_the_whole() {
     let Some(mut nodes) = hosts::<3>() else { return };
     let _x = open(&nodes[2].1, client::connect("x"), false);
     nodes[0].0.separate(&nodes[2].0);

@@ -259,14 +259,14 @@ fn slowest(what: &str, drained: &AtomicBool, mut turn: impl FnMut()) -> Duration
 }
 
 #[test]
-#[ignore = "slow"]
-fn buffers_drain_beside_live_traffic() {
+#[ignore = "timed"]
+fn timed_buffers_drain_beside_live_traffic() {
     drain(20_000, None);
 }
 
 #[test]
-#[ignore = "slow"]
-fn buffers_drain_over_a_slow_link() {
+#[ignore = "timed"]
+fn timed_buffers_drain_over_a_slow_link() {
     drain(10_000, Some("2mbit"));
 }
 

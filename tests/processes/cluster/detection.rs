@@ -26,8 +26,8 @@ fn all(nodes: &Hosts) -> Vec<&Process> {
 
 /// Two hosts lose power together. Their last reports about each other do not keep them alive.
 #[test]
-#[ignore = "slow"]
-fn p6_death_and_leave_two_that_fall_together_are_both_dead() {
+#[ignore = "timed"]
+fn timed_p6_death_and_leave_two_that_fall_together_are_both_dead() {
     let Some(nodes) = hosts::<4>() else { return };
     let [(_, n1), (_, n2), (h3, n3), (h4, n4)] = &nodes[..] else { panic!("four nodes") };
     h3.isolate();
@@ -46,8 +46,8 @@ fn p6_death_and_leave_two_that_fall_together_are_both_dead() {
 
 /// A firewall allows connections and drops datagrams. The probes then take the links.
 #[test]
-#[ignore = "needs root"]
-fn p6_death_and_leave_answers_over_links_are_evidence() {
+#[ignore = "timed"]
+fn timed_p6_death_and_leave_answers_over_links_are_evidence() {
     let Some(nodes) = hosts::<3>() else { return };
     let [(_, n1), (_, n2), (h3, n3)] = &nodes[..] else { panic!("three nodes") };
     let mut beyond = subscriber(n3, "beyond", &["a"], Q1);

@@ -299,8 +299,8 @@ fn p7_bounded_a_member_that_talks_nonsense_is_cut_off() {
 
 /// Silent connections do not prevent real nodes from connecting.
 #[test]
-#[ignore = "slow"]
-fn p7_bounded_silent_connections_do_not_block_others() {
+#[ignore = "timed"]
+fn timed_p7_bounded_silent_connections_do_not_block_others() {
     let one = Launch::new("n1").start();
     let silent: Vec<TcpStream> = (0..300).map(|_| dial(one.cluster_addr())).collect();
     let began = std::time::Instant::now();

@@ -32,8 +32,8 @@ pub fn names(node: &Process) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "slow"]
-fn a_leave_is_known_everywhere_at_once_and_takes_nothing_along_that_is_everybodys() {
+#[ignore = "timed"]
+fn timed_a_leave_is_known_everywhere_at_once_and_takes_nothing_along_that_is_everybodys() {
     let disk = Disk::new("leave");
     let mut nodes = disk.cluster(3);
     let mut leaving = nodes.pop().expect("three nodes");

@@ -94,8 +94,8 @@ fn time_of_suback(client: &mut Client, filter: &str) -> (Duration, bool) {
 }
 
 #[test]
-#[ignore = "slow"]
-fn p3_suback_means_routed_or_has_a_reason_string() {
+#[ignore = "timed"]
+fn timed_p3_suback_means_routed_or_has_a_reason_string() {
     let nodes = start_cluster(3);
     let [n1, n2, n3] = &nodes[..] else { panic!("three nodes") };
     let mut client = connect(n1, "c");

@@ -55,8 +55,8 @@ fn p4_puback_means_safe_every_subscriber_node_has_the_message() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn p4_puback_means_safe_a_crashed_node_delays_only_for_a_moment() {
+#[ignore = "timed"]
+fn timed_p4_puback_means_safe_a_crashed_node_delays_only_for_a_moment() {
     let mut nodes = start_cluster(3);
     let mut crashed = nodes.pop().expect("three nodes");
     let mut gone = subscriber(&crashed, "gone", &["a"], Q1);

@@ -113,8 +113,8 @@ fn p5_partitions_links_that_break_repeat_nothing() {
 
 /// One end of a link has failed and the other has not noticed. The new link replaces the old one.
 #[test]
-#[ignore = "needs root"]
-fn p5_partitions_a_half_open_link_is_replaced() {
+#[ignore = "timed"]
+fn timed_p5_partitions_a_half_open_link_is_replaced() {
     let Some(nodes) = hosts_with::<2>(only_tcp) else { return };
     let [(_, n1), (host, n2)] = &nodes[..] else { panic!("two nodes") };
     let linked = |node: &Process| node.metric("link_up", &[]) == 1.0;
@@ -201,8 +201,8 @@ fn p5_partitions_a_restart_on_the_other_side() {
 
 /// No packets reach a host, but its own packets arrive. They do not count as answers.
 #[test]
-#[ignore = "slow"]
-fn p5_partitions_a_deaf_node_does_not_block_others() {
+#[ignore = "timed"]
+fn timed_p5_partitions_a_deaf_node_does_not_block_others() {
     let Some(nodes) = hosts::<3>() else { return };
     let [(_, n1), (_, n2), (host, n3)] = &nodes[..] else { panic!("three nodes") };
     let mut here = subscriber(n2, "here", &["a"], Q1);

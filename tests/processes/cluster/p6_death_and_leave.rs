@@ -36,7 +36,8 @@ fn keep_talking(publisher: &mut Client, subscriber: &mut Client, stop: &AtomicBo
 }
 
 #[test]
-fn p6_death_and_leave_a_crash_is_noticed_by_nodes_and_not_by_clients() {
+#[ignore = "timed"]
+fn timed_p6_death_and_leave_a_crash_is_noticed_by_nodes_and_not_by_clients() {
     let mut nodes = start_cluster(3);
     let mut crashing = nodes.pop().expect("three nodes");
     let [n1, n2] = &nodes[..] else { panic!("two more nodes") };
@@ -69,7 +70,6 @@ fn p6_death_and_leave_a_crash_is_noticed_by_nodes_and_not_by_clients() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn p6_death_and_leave_a_restart_begins_a_new_incarnation() {
     let mut nodes = start_cluster(3);
     let mut restarting = nodes.pop().expect("three nodes");
@@ -151,8 +151,8 @@ fn p6_death_and_leave_all_at_once() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn p6_death_and_leave_a_stop_is_noticed_at_once() {
+#[ignore = "timed"]
+fn timed_p6_death_and_leave_a_stop_is_noticed_at_once() {
     let mut nodes = start_cluster(3);
     let mut stopping = nodes.pop().expect("three nodes");
     let [n1, n2] = &nodes[..] else { panic!("two more nodes") };
@@ -179,8 +179,8 @@ fn p6_death_and_leave_a_stop_is_noticed_at_once() {
 
 /// There is no sign that the host is gone: no connection is closed, and no packet is refused.
 #[test]
-#[ignore = "slow"]
-fn p6_death_and_leave_a_silent_host_is_noticed() {
+#[ignore = "timed"]
+fn timed_p6_death_and_leave_a_silent_host_is_noticed() {
     let Some(nodes) = hosts::<3>() else { return };
     let [(_, n1), (_, n2), (host, n3)] = &nodes[..] else { panic!("three nodes") };
     let (mut publisher, mut listener) = (connect(n1, "p"), subscriber(n2, "s", &["talk"], Q1));

@@ -150,14 +150,14 @@ fn carries(cut: impl Fn(&Arc<Namespace>, &Arc<Namespace>) -> Cut) {
 }
 
 #[test]
-#[ignore = "needs root"]
-fn relay_carries_publishes_around_a_cut() {
+#[ignore = "timed"]
+fn timed_relay_carries_publishes_around_a_cut() {
     carries(Cut::between);
 }
 
 #[test]
-#[ignore = "slow"]
-fn relay_carries_publishes_around_a_cut_of_one_way() {
+#[ignore = "timed"]
+fn timed_relay_carries_publishes_around_a_cut_of_one_way() {
     carries(Cut::one_way);
 }
 
@@ -263,8 +263,8 @@ fn relay_carries_large_messages() {
 
 /// If one of two possible relays fails, the other one is used.
 #[test]
-#[ignore = "slow"]
-fn relay_is_changed_for_another_when_it_dies() {
+#[ignore = "timed"]
+fn timed_relay_is_changed_for_another_when_it_dies() {
     let Some(mut nodes) = hosts::<4>() else { return };
     let apart = Cut::between(&nodes[0].0, &nodes[2].0);
     let mut flows = [Flow::new(&nodes[0].1, &nodes[2].1, Q1), Flow::new(&nodes[2].1, &nodes[0].1, Q2)];

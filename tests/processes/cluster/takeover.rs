@@ -479,8 +479,8 @@ fn takeover_by_a_connection_that_fails_loses_nothing() {
 
 /// The older client is still connected, and is told.
 #[test]
-#[ignore = "needs root"]
-fn takeover_after_a_partition_tells_the_older_connection() {
+#[ignore = "timed"]
+fn timed_takeover_after_a_partition_tells_the_older_connection() {
     let Some(nodes) = two_hosts() else { return };
     let [(_, n1), (host, n2)] = &nodes[..] else { panic!("two nodes") };
     let mut older = resume(n2, false);
@@ -497,8 +497,8 @@ fn takeover_after_a_partition_tells_the_older_connection() {
 
 /// The node that has the session is paused. There is no replica, which might arrive within the timeout or not.
 #[test]
-#[ignore = "slow"]
-fn takeover_costs_no_more_than_its_timeout_where_the_owner_is_silent() {
+#[ignore = "timed"]
+fn timed_takeover_costs_no_more_than_its_timeout_where_the_owner_is_silent() {
     let nodes = start_cluster_with(3, |launch| launch.flag("--session-copies", "1"));
     let former = resume(&nodes[0], false);
     nodes[0].freeze();

@@ -142,8 +142,8 @@ fn the_will_of_a_taken_over_connection_precedes_the_next_publish() {
 
 /// The next connection does not wait for one that is stuck within a packet.
 #[test]
-#[ignore = "slow"]
-fn half_a_packet_does_not_hold_up_the_next_connection() {
+#[ignore = "timed"]
+fn timed_half_a_packet_does_not_hold_up_the_next_connection() {
     let node = Node::start();
     let began = Instant::now();
     for _ in 0..ROUNDS {

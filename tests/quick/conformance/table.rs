@@ -199,7 +199,8 @@ impl Repository {
         let above = lines[..at].iter().rev();
         let attributes: Vec<_> =
             above.take_while(|line| line.starts_with("#[") || line.starts_with("//")).collect();
-        if attributes.iter().any(|line| line.starts_with("#[ignore = \"long")) {
+        let left_out = ["#[ignore = \"long", "#[ignore = \"timed"];
+        if attributes.iter().any(|line| left_out.iter().any(|mark| line.starts_with(mark))) {
             return Some("ignored".into());
         }
         let is_test = |line: &&&str| line.starts_with("#[test]") || line.starts_with("#[tokio::test");

@@ -13,8 +13,8 @@ use crate::faults::workload::{Mix, Site, Workload};
 const ALL: Promises = Promises { no_disconnects: true, no_exemptions: true };
 
 #[test]
-#[ignore = "slow"]
-fn every_promise_is_kept_where_nothing_happens() {
+#[ignore = "timed"]
+fn timed_every_promise_is_kept_where_nothing_happens() {
     let nodes = start_cluster(3);
     let names: Vec<&str> = nodes.iter().map(Process::name).collect();
     let sites: Vec<Site> = nodes.iter().map(Site::of).collect();

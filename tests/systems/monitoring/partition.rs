@@ -25,8 +25,8 @@ struct Moments {
 }
 
 #[test]
-#[ignore = "needs root"]
-fn every_panel_and_alert_shows_what_happens() {
+#[ignore = "timed"]
+fn timed_every_panel_and_alert_shows_what_happens() {
     let (Some(network), true) = (Network::new(), has_program("prometheus")) else { return };
     let hosts: Vec<_> = (0..3).map(|_| network.host()).collect();
     let authority = Authority::new();

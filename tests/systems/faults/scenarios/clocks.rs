@@ -13,8 +13,8 @@ use crate::faults::workload::Mix;
 const HOURS: i64 = 3600;
 
 #[test]
-#[ignore = "needs root"]
-fn clocks_that_jump() {
+#[ignore = "timed"]
+fn timed_clocks_that_jump() {
     let Some(arena) = Arena::open("clocks", &Settings { clocks: true, ..Settings::of_size(3) }) else {
         return;
     };

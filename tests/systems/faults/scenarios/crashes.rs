@@ -14,8 +14,8 @@ use crate::faults::workload::Mix;
 const NOTICED: Duration = Duration::from_secs(5);
 
 #[test]
-#[ignore = "needs root"]
-fn rolling_crashes() {
+#[ignore = "timed"]
+fn timed_rolling_crashes() {
     rolls(1, Duration::from_secs(2), Duration::from_secs(1));
 }
 
@@ -39,8 +39,8 @@ fn rolls(rounds: u32, every: Duration, down: Duration) {
 }
 
 #[test]
-#[ignore = "needs root"]
-fn power_cut_of_two_nodes() {
+#[ignore = "timed"]
+fn timed_power_cut_of_two_nodes() {
     cuts_power(Duration::from_secs(5));
 }
 

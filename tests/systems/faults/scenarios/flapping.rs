@@ -17,8 +17,8 @@ const CONVERGED_MAX: Duration = Duration::from_secs(5);
 const GROWTH_MAX_MIB: f64 = 48.0;
 
 #[test]
-#[ignore = "needs root"]
-fn flapping_network() {
+#[ignore = "timed"]
+fn timed_flapping_network() {
     flaps(4 * EVERY);
 }
 

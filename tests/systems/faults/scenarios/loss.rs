@@ -18,8 +18,8 @@ const KNOWN_MAX: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(100);
 
 #[test]
-#[ignore = "needs root"]
-fn loss_of_30_percent() {
+#[ignore = "timed"]
+fn timed_loss_of_30_percent() {
     loses(30, Duration::from_secs(6));
 }
 

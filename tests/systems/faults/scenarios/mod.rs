@@ -1,6 +1,6 @@
 //! Clusters with faults of all kinds. Each scenario has a workload, and its history is checked.
 //!
-//! Each scenario has a short variant among the default tests, and a long one behind `--ignored`. Both call the same
+//! Each scenario has a short, timed variant that `tests/soak` runs, and a long one. Both call the same
 //! function with different times. `SEED` repeats the random choices, `MINUTES` replaces the time of a long variant, and
 //! with `KEEP=1` histories and logs are kept in any case.
 

@@ -16,14 +16,14 @@ const AROUND_MAX: Duration = Duration::from_secs(1);
 const AROUND_MAX_SHORT: Duration = Duration::from_secs(4);
 
 #[test]
-#[ignore = "needs root"]
-fn partial_cut() {
+#[ignore = "timed"]
+fn timed_partial_cut() {
     cuts(Fault::Cut { one: 0, other: 2 }, Duration::from_secs(6), AROUND_MAX_SHORT);
 }
 
 #[test]
-#[ignore = "needs root"]
-fn partial_cut_of_one_way() {
+#[ignore = "timed"]
+fn timed_partial_cut_of_one_way() {
     cuts(Fault::OneWay { from: 0, to: 2 }, Duration::from_secs(6), AROUND_MAX_SHORT);
 }
 

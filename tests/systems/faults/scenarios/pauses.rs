@@ -8,8 +8,8 @@ use crate::faults::nemesis::{Fault, Schedule, Settings};
 use crate::faults::workload::Mix;
 
 #[test]
-#[ignore = "needs root"]
-fn pause_of_a_node() {
+#[ignore = "timed"]
+fn timed_pause_of_a_node() {
     pauses(1, Duration::from_secs(5));
 }
 

@@ -14,15 +14,15 @@ const WARM_UP: Duration = Duration::from_secs(20);
 const GROWTH_MAX_MIB: f64 = 48.0;
 
 #[test]
-#[ignore = "needs root"]
-fn random_faults() {
+#[ignore = "timed"]
+fn timed_random_faults() {
     harms(Duration::from_secs(12), Duration::from_secs(1), false);
 }
 
 /// The nodes keep their state on disk, and a machine may be lost with its disk.
 #[test]
-#[ignore = "needs root"]
-fn random_faults_of_nodes_with_disks() {
+#[ignore = "timed"]
+fn timed_random_faults_of_nodes_with_disks() {
     harms(Duration::from_secs(12), Duration::from_secs(1), true);
 }
 

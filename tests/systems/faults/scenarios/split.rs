@@ -20,8 +20,8 @@ const BYTES_PER_CHANGE: u64 = 400;
 const BYTES_PER_HEAL: u64 = 256 << 10;
 
 #[test]
-#[ignore = "needs root"]
-fn split_of_five_nodes() {
+#[ignore = "timed"]
+fn timed_split_of_five_nodes() {
     splits(Duration::from_secs(6), CONVERGED_MAX);
 }
 
