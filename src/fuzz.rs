@@ -5,13 +5,12 @@ use std::time::Instant;
 
 use postcard::from_bytes;
 use rumormq_gossip::Message;
+use rumormq_wire::forward::{self, ForwardAck, ForwardSkip};
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::handover::HandoverMessage;
+use rumormq_wire::{GroupRebalanceMessage, SharedDeliveryReport, relay};
 
 use crate::cluster::network::link::LinkHello;
-use crate::cluster::wire::forward::{self, ForwardAck, ForwardSkip};
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::handover::HandoverMessage;
-use crate::cluster::wire::relay;
-use crate::cluster::wire::{GroupRebalanceMessage, SharedDeliveryReport};
 
 /// A function with its name. The folder `fuzz/corpus` has one of this name.
 pub type FuzzTarget = (&'static str, fn(&[u8]));
@@ -37,7 +36,7 @@ pub const TARGETS: &[FuzzTarget] = &[
 fn link(mut data: &[u8]) {
     let name = rumormq_gossip::NodeName::parse("a@h").expect("a name");
     let sender = rumormq_gossip::IncarnationId { name, incarnation: rumormq_gossip::Incarnation(1) };
-    let mut letters = crate::cluster::wire::ReliableFrameReceiver::default();
+    let mut letters = rumormq_wire::ReliableFrameReceiver::default();
     while let Ok(Some((frame, length))) = LinkFrame::parse(data) {
         let body = frame.body;
         let _ = LinkHello::decode(body);
@@ -46,7 +45,7 @@ fn link(mut data: &[u8]) {
         relay::read(body).inspect(|(head, _)| _ = letters.admit(&sender, *head));
         let _ = postcard::from_bytes::<ForwardSkip>(body);
         let _ = from_bytes::<HandoverMessage>(body);
-        let _ = crate::cluster::wire::custody::ReplicaMessage::read(body);
+        let _ = rumormq_wire::custody::ReplicaMessage::read(body);
         let _ = from_bytes::<Message>(body);
         let _ = from_bytes::<SharedDeliveryReport>(body);
         let _ = from_bytes::<GroupRebalanceMessage>(body);

@@ -354,7 +354,7 @@ impl NodeView for FakeNode {
                     (PeerRequestDispatcher::default(), other);
                 super::serve_questions(&dispatcher, &other);
                 let (_, handler) =
-                    dispatcher.find(crate::cluster::wire::kind::QUESTION, &question).expect("a question");
+                    dispatcher.find(rumormq_wire::kind::QUESTION, &question).expect("a question");
                 answers.push((
                     other.name(),
                     handler(question.clone()).await.ok_or_else(|| "it cannot answer".to_owned()),

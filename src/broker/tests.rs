@@ -19,6 +19,7 @@ use rumormq_mqtt::codec::packet::{
 use rumormq_mqtt::message::{ApplicationMessage, PortableMessage, PublishId};
 use rumormq_mqtt::topic::Topic;
 use rumormq_storage::store::StoreChanges;
+use rumormq_wire::forward::ForwardRecipients;
 
 use super::Broker;
 use super::client::{AttachedConnection, Client, ConnectionSignal, OutputSourceConnection};
@@ -31,7 +32,6 @@ use super::settings::Limits;
 use crate::cluster::host::{
     ClaimPurpose, DepartingSessionHandle, ForwardCopy, HybridTime, RetainedSource, SessionPortion,
 };
-use crate::cluster::wire::forward::ForwardRecipients;
 pub(super) use other_node::OtherNode;
 
 const VERSION: ProtocolVersion = ProtocolVersion::V500;

@@ -8,13 +8,13 @@ use rumormq_gossip::IncarnationId;
 use rumormq_gossip::seal::ClusterKeys;
 use rumormq_storage::backlog::BlockStore;
 use rumormq_storage::store::StoredMembers;
+use rumormq_stream::ForwardLimits;
+use rumormq_wire::{DISKLESS_NODE_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_KEY, NODE_ZONE_KEY};
 
-use super::network::addresses::OwnAddressSettings;
-use super::network::link::{AdvertisedAddresses, LinkTls, SUPPORTED_PROTOCOLS};
-use super::network::link_state::TransportChoice;
-use super::sites::SiteConfig;
-use super::stream::ForwardLimits;
-use super::wire::{DISKLESS_NODE_KEY, LINK_PROTOCOL_KEY, NODE_STATUS_KEY, NODE_ZONE_KEY};
+use crate::cluster::network::addresses::OwnAddressSettings;
+use crate::cluster::network::link::{AdvertisedAddresses, LinkTls, SUPPORTED_PROTOCOLS};
+use crate::cluster::network::link_state::TransportChoice;
+use crate::cluster::sites::SiteConfig;
 
 /// The settings of the cluster, resolved.
 #[derive(Clone)]

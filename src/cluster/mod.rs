@@ -1,101 +1,73 @@
 //! Connects a node to the others of its cluster. The broker above is known here only as a [`host::Host`].
 //!
 //! For example, client `display` subscribes to `room/temp` on node B, and `sets` brings that route to node A. When a
-//! client of A publishes to `room/temp` with QoS 1, `forward` keeps the message until B confirms it, and `connections`
+//! client of A publishes to `room/temp` with QoS 1, `delivery` keeps the message until B confirms it, and `connections`
 //! carries it there.
 //!
 //! A module uses only those below it in this table, and a test checks that.
 //!
 //! | module | part | job |
 //! |---|---|---|
-//! | `lifecycle`, `tick`, `absences`, `timekeeping`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
-//! | `replicas` | `Replicas` | lets sessions survive the loss of their machine |
-//! | `handover` | `Handovers` | moves sessions between nodes |
-//! | `heirs` | `EndedOriginForwarder` | delivers the streams of origins that have ended |
-//! | `readers` | `CatchUpReaders` | fetches the messages that moved sessions have missed |
-//! | `pins` | `MovedSessionPins` | makes origins keep the messages that moved sessions have still to fetch |
-//! | `fences` | `InFlightPublishFences` | waits for publishes that are on their way |
+//! | `driver`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
+//! | `custody` | | moves sessions between nodes, and lets them survive the loss of their machine |
 //! | `requests` | `InterNodeRequests` | sends requests to other nodes, and answers theirs |
-//! | `shared` | `SharedMessageStore` | keeps messages of shared subscriptions until a member has them |
-//! | `catch_all` | `CatchAllRoutes` | keeps publishes for members whose routes no peer can tell |
 //! | `paths` | `PeerPaths` | publishes this node's links, and gives each peer its path |
 //! | `sets` | `ReplicatedSets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
-//! | `forward` | `ForwardStreams` | sends publishes to other nodes, and keeps them until these have them |
-//! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
+//! | `delivery` | | sends publishes to other nodes, and keeps them until these have them |
 //! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and chooses the nodes to dial |
 //! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the paths to them |
 //! | `wan_link` | | is the WAN link, the one connection between two sites |
 //! | `membership` | | knows the other nodes: the roster has the state of each |
 //! | `observe`, `config` | | have counters and events, and the settings |
-//! | `stream` | | has the two ends of a stream |
 //! | `host` | | is the interface to the broker |
 //! | `network` | | has addresses, dialling, links, paths and the send window, and knows nothing of their users |
-//! | `wire` | | has the frames and messages |
 //! | `sites` | | works out the paths to other sites |
-//! | `activity` | | wakes the periodic tasks of a node that is in use |
 //! | `time` | `ClusterClock` | decides the cluster's time |
-//! | `wakeups` | | has the signals and common deadlines that tasks wait for |
 
-mod absences;
-pub mod activity;
-mod catch_all;
 pub mod config;
 mod connections;
 pub mod context;
-mod fences;
-pub mod forward;
-mod founding;
-pub mod handover;
-mod heirs;
+pub mod custody;
+pub mod delivery;
+mod driver;
 pub mod host;
-mod lifecycle;
 pub mod membership;
 pub mod network;
 pub mod observe;
 mod paths;
-mod pins;
-pub mod readers;
-pub mod replicas;
 pub mod requests;
 pub mod sets;
-pub mod shared;
 pub mod sites;
-pub mod stream;
-mod tick;
 pub mod time;
-mod timekeeping;
 pub mod transport;
-pub mod wakeups;
 pub mod wan_link;
-pub mod wire;
 
 use std::sync::{Arc, Weak};
 
 use rumormq_gossip::Winner;
 
-use catch_all::CatchAllRoutes;
 pub use config::ClusterConfig;
 pub use connections::ClusterSockets;
 use connections::LastSeenSiteTopology;
 pub use context::ClusterContext;
-use fences::InFlightPublishFences;
-pub use forward::{ForwardStreams, SavedForwardPositions};
-use founding::ClusterAge;
-use handover::Handovers;
-use heirs::EndedOriginForwarder;
+use custody::catch_all::CatchAllRoutes;
+use custody::fences::InFlightPublishFences;
+use custody::founding::ClusterAge;
+use custody::handover::Handovers;
+use custody::heirs::EndedOriginForwarder;
+use custody::pins::MovedSessionPins;
+use custody::readers::CatchUpReaders;
+use custody::replicas::Replicas;
+pub use delivery::forward::{ForwardStreams, SavedForwardPositions};
+use delivery::shared::SharedMessageStore;
 use host::Host;
 pub use host::RetainedWrite;
 pub use membership::Peer;
 use paths::PeerPaths;
-use pins::MovedSessionPins;
-use readers::CatchUpReaders;
-use replicas::Replicas;
 use requests::InterNodeRequests;
 use sets::SetWatcher;
 pub use sets::{AccessWatermark, ClusterStatus, ReplicatedSets, RetainedWriteOrder, state_label};
-use shared::SharedMessageStore;
 pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
-pub use wire::origin_id_of;
 
 #[cfg(any(test, fuzzing))]
 pub(crate) use network::hop::fuzz as fuzz_wan_link;

@@ -1,6 +1,6 @@
 //! Publishes this node's links, and chooses the path to each peer of the site from the links of all nodes.
 //!
-//! [`link_state`](super::network::link_state) judges the links and computes the paths.
+//! [`link_state`](crate::cluster::network::link_state) judges the links and computes the paths.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,19 +9,20 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::probe::{MemberConnection, MemberConnectionKind, NetworkConditions};
 use rumormq_gossip::{IncarnationId, MemberState, Node};
+use rumormq_machine::wakeups::{BUSY_JOB_TICK_EVERY, next_waiting_tick};
+use rumormq_wire::gossip::LINK_STATE_SET;
+use rumormq_wire::origin_id_of;
+use rumormq_wire::relay::RoutedHead;
 
-use super::context::ClusterContext;
-use super::membership::{Link, Peer, RelayPath};
-use super::network::link_state::{
+use crate::cluster::context::ClusterContext;
+use crate::cluster::membership::{Link, Peer, RelayPath};
+use crate::cluster::network::link_state::{
     FAST, LinkEntries, LinkMeasurements, LinkStateGraph, Path, PublishedLinkQuality,
-    UNMEASURED_PATH_ROUND_TRIP, is_slow,
+    UNMEASURED_PATH_ROUND_TRIP, delay_within, is_slow,
 };
-use super::network::window::SendClass;
-use super::sets::{LINK_STATE_SET, ReplicatedSets, SetReplication};
-use super::transport::ClusterTransport;
-use super::wakeups::{BUSY_JOB_TICK_EVERY, next_waiting_tick};
-use super::wire::origin_id_of;
-use super::wire::relay::RoutedHead;
+use crate::cluster::network::window::SendClass;
+use crate::cluster::sets::{ReplicatedSets, SetReplication};
+use crate::cluster::transport::ClusterTransport;
 
 /// The longest time for which a slow network holds the publication of a link back.
 const LINK_STATE_PUBLISH_DELAY_MAX: Duration = Duration::from_secs(5);
@@ -261,7 +262,7 @@ impl PeerPaths {
                 is_sound: path.is_sound,
                 convoy: None,
             });
-            let mut delay = path.delay.within(network);
+            let mut delay = delay_within(path.delay, network);
             // A node that starts on a congested network has no published round trip yet. It uses the shortest one
             // measured on the first link, although that includes queueing.
             let on_link =

@@ -1,5 +1,5 @@
-//! A WAN link, the one [link](super::network::link) between two [sites](super::sites). Its frames are always packed as on a slow
-//! [hop](super::network::hop), so that urgent ones can overtake.
+//! A WAN link, the one [link](crate::cluster::network::link) between two [sites](crate::cluster::sites). Its frames are always packed as on a slow
+//! [hop](crate::cluster::network::hop), so that urgent ones can overtake.
 
 // This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
@@ -11,12 +11,12 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_gossip::Message;
 use rumormq_gossip::probe::{NetworkConditions, NetworkConditionsMeter};
+use rumormq_wire::relay::RoutedHead;
 
 use crate::cluster::membership::Link;
 use crate::cluster::network::hop::WanControl;
 use crate::cluster::network::link_state::LinkQualityGauge;
 use crate::cluster::sites::{SiteName, WanLinkEntry};
-use crate::cluster::wire::relay::RoutedHead;
 
 /// The time between two pings. On an idle WAN link, only the end that has dialled sends them.
 pub const WAN_LINK_PING_EVERY: Duration = Duration::from_secs(4);

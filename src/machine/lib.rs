@@ -7,6 +7,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 #![allow(clippy::disallowed_methods, reason = "this is the one place that calls the system")]
 
+pub mod activity;
 pub mod backoff;
 pub mod clock;
 pub mod expiring_map;
@@ -27,6 +28,7 @@ pub mod suspicion;
 mod task;
 pub mod text_file;
 pub mod unit;
+pub mod wakeups;
 
 use std::cell::RefCell;
 use std::io;

@@ -16,7 +16,7 @@ use crate::admin::DrainStage;
 use crate::broker::client::Client;
 use crate::broker::{Broker, ClientDrainState};
 use crate::cluster::Cluster;
-use crate::cluster::handover::DrainTarget;
+use crate::cluster::custody::handover::DrainTarget;
 use crate::cluster::observe::LongWorkKind;
 
 /// How long a drained node stays, so that its progress can still be read.

@@ -9,17 +9,17 @@ use std::time::Duration;
 use prometheus::{IntCounter, Registry};
 use rumormq_custody::saver::DISK_HANGS_AFTER;
 use rumormq_gossip::{Incarnation, NodeName};
-use rumormq_machine::clock;
-use rumormq_machine::spawn;
-use rumormq_storage::store::LastIncarnationState;
-use rumormq_storage::store::{DataDir, FoundIdentity, StoreError, StoredIdentity, StoredMembers};
+use rumormq_machine::{clock, spawn, wakeups};
+use rumormq_storage::store::{
+    DataDir, FoundIdentity, LastIncarnationState, StoreError, StoredIdentity, StoredMembers,
+};
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
 use super::blocking::blocking;
 use super::saver::UnsyncedMark;
 use crate::broker::Broker;
-use crate::cluster::{Cluster, wakeups};
+use crate::cluster::Cluster;
 use crate::config::Config;
 
 /// Time between two checks for changes. New members are written at once: after a crash, a node that knows none

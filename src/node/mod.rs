@@ -48,14 +48,14 @@ use crate::bridge::{BridgeSetupError, Bridges};
 use crate::broker::client::BrokerCloseReason;
 use crate::broker::{Broker, Limits, ProcessLoadSample};
 pub use crate::broker::{Published, Unpublished};
+use rumormq_machine::wakeups::WAITING_JOB_TICK_EVERY;
 use rumormq_machine::{clock, spawn, spawn_blocking};
+use rumormq_stream::ForwardLimits;
 
+use crate::cluster::custody::replicas::ReplicaScope;
 use crate::cluster::network::link::{LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
-use crate::cluster::replicas::ReplicaScope;
 use crate::cluster::sites::{SiteConfig, SiteHandshakeSettings};
-use crate::cluster::stream::ForwardLimits;
-use crate::cluster::wakeups::WAITING_JOB_TICK_EVERY;
 use crate::cluster::{Cluster, ClusterConfig, ClusterSockets, NameTaken, SecretsError};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};

@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rumormq_gossip::NodeName;
-use rumormq_machine::clock;
+use rumormq_machine::{clock, wakeups};
 
 use crate::broker::client::Client;
 use crate::broker::{Broker, ClientDrainState};
+use crate::cluster::Cluster;
 use crate::cluster::observe::LongWorkKind;
-use crate::cluster::{Cluster, wakeups};
 
 /// The time between two checks whether a takeover has ended.
 const TAKEOVER_END_CHECK_EVERY: Duration = Duration::from_secs(1);

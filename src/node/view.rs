@@ -16,6 +16,7 @@ use rumormq_mqtt::topic::Topic;
 use rumormq_router::observation::top_topics::{Counted, CountsFull};
 use rumormq_router::observation::trace::{Order, TracePart, TracerFull};
 use rumormq_router::{GroupMemberCount, MatchingFilter, PeerIndex};
+use rumormq_wire::gossip::REPLICATED_SET_SPECS;
 use tokio::sync::watch;
 use tokio::sync::{mpsc, oneshot};
 
@@ -28,16 +29,12 @@ use super::metrics::gateway;
 use super::sinks;
 use super::tls_files::TlsFilesInUse;
 use super::{backup, metrics, slow};
-use crate::admin::view::BacklogsView;
-use crate::admin::view::ReloadAnswer;
-use crate::admin::view::SitesView;
 use crate::admin::view::{
-    BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind, EventView,
-    HeadView, LeavingView, LinkKind, MatchView, MemberState, MemberView, NodeStats, RestoredView,
-    RetainedPage, RetainedView, RouteView, RoutesPage, SetView, SlowSubscribersPage, SubscriptionsPage,
-    TargetGroup, UserView, UsersPage,
+    BacklogsView, BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind,
+    EventView, HeadView, LeavingView, LinkKind, MatchView, MemberState, MemberView, NodeStats, ReloadAnswer,
+    RestoredView, RetainedPage, RetainedView, RouteView, RoutesPage, SetView, SinkActedView, SinkAction,
+    SinksView, SitesView, SlowSubscribersPage, SubscriptionsPage, TargetGroup, UserView, UsersPage,
 };
-use crate::admin::view::{SinkActedView, SinkAction, SinksView};
 use crate::admin::{
     Answers, ClientsQuery, FirstEntries, ForgetRefused, Guard, Later, LeaveRefused, LeaveRequest,
     MemberPageError, MemberPageRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery,
@@ -46,7 +43,6 @@ use crate::admin::{
 use crate::broker::{BansFull, Broker, DetailedPublishError, Kick, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, RecordedClusterEvent};
 use crate::cluster::requests::EncodedRequest;
-use crate::cluster::sets::REPLICATED_SET_SPECS;
 use crate::cluster::sets::is_set_shown_in_status;
 use crate::cluster::{AccessWatermark, Cluster, ClusterStatus};
 use crate::sink::Sinks;

@@ -35,13 +35,13 @@ pub use dead_letters::{SinkAction, SinkCommandResult};
 use delivery::Sink;
 pub use delivery::SinkStatus;
 use parking_lot::Mutex;
-use rumormq_machine::{clock, spawn_in};
+use rumormq_machine::{clock, spawn_in, wakeups};
 use rumormq_mqtt::topic::SubscriptionFilter;
 use rumormq_rules::{RuleConfig, SinkBacklogKeys};
 use tokio::task::JoinSet;
 
 use crate::broker::Broker;
-use crate::cluster::{Cluster, wakeups};
+use crate::cluster::Cluster;
 
 /// The time between two searches for backlogs that this node has taken over.
 const SINK_BACKLOG_SCAN_EVERY: Duration = Duration::from_secs(1);

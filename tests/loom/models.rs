@@ -4,7 +4,7 @@
 
 #[path = "../../src/router/stamp.rs"]
 mod stamp;
-#[path = "../../src/cluster/stream/grace_period/thread.rs"]
+#[path = "../../src/stream/grace_period/thread.rs"]
 mod thread;
 
 /// A stand-in for the module `topic`. A topic has one prefix here, with a given hash.

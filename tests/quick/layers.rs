@@ -41,9 +41,10 @@ fn modules_use_only_modules_below_them() {
 }
 
 /// The subsystems that consist of parts, each with the type that composes these and the modules that may name it.
-const COMPOSED: [(&str, &str, &[&str]); 3] = [
+const COMPOSED: [(&str, &str, &[&str]); 4] = [
     ("broker", "Broker", &["host", "connection"]),
-    ("cluster", "Cluster", &["lifecycle", "tick", "absences", "timekeeping", "connections"]),
+    ("cluster", "Cluster", &["driver", "connections"]),
+    ("cluster::custody", "Cluster", &[]),
     ("cluster::network", "Network", &[]),
 ];
 
@@ -76,7 +77,7 @@ fn parts_use_only_those_below_them_in_their_table() {
 
 #[test]
 fn streams_replicas_and_handovers_know_only_the_delay_of_the_network() {
-    let users = ["stream", "forward", "replicas", "handover", "heirs", "readers", "pins", "fences", "shared"];
+    let users = ["delivery", "custody"];
     let all = Vec::from_iter(sources("cluster").into_iter().filter(|it| users.contains(&&*it.module[0])));
     assert!(all.len() > 50, "{}", all.len());
     for Source { path, code, .. } in all {

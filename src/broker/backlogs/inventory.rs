@@ -5,9 +5,9 @@ use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
 use rumormq_storage::backlog::BacklogReceiver;
+use rumormq_wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
 
 use super::BacklogBudgetEnforcer;
-use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
 
 /// The time between two counts of the backlogs. 100 network round trips are added to it.
 const BACKLOG_COUNT_EVERY: Duration = Duration::from_secs(5);

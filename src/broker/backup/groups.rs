@@ -15,8 +15,8 @@ use rumormq_storage::history::HistoryPage;
 use super::{BACKUP_CHUNK_BYTES, BackupImporter, IncompleteBacklog, SavedPart, SessionsBackup};
 use crate::broker::persistence::write;
 use crate::cluster::Cluster;
+use crate::cluster::delivery::shared::BacklogKey;
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
-use crate::cluster::shared::BacklogKey;
 
 /// An imported backlog waits this long for the sessions of its members, which may be further down in the backup.
 const IMPORTED_GROUP_MEMBER_TIMEOUT: Duration = Duration::from_secs(24 * 3600);

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_custody::open_turns::UnsavedDeliveryBatches;
+use rumormq_machine::activity::PeriodicWorkSignal;
 use rumormq_session::outbox::Outbox;
 use tokio::sync::Notify;
 
 use super::unsaved_turn::UnsavedDeliveryBurst;
 use super::{Client, ClientState};
-use crate::cluster::activity::PeriodicWorkSignal;
 
 /// The first byte of a CONNACK, and a whole PINGRESP.
 const CONNACK: u8 = 0x20;

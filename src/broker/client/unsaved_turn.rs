@@ -11,11 +11,11 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_machine::clock;
 use rumormq_session::ack_ring::AckSlot;
+use rumormq_stream::{Receipt, WaitingPublisher};
 
 use super::Client;
 use super::attachment::BrokerCloseReason;
 use super::gated_output::DurabilityGate;
-use crate::cluster::host::{Receipt, WaitingPublisher};
 
 /// The kind of sender that waits until its messages to persistent sessions are acknowledged or saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -11,7 +11,7 @@ use rumormq_mqtt::codec::packet::ReasonCode;
 
 use super::ClientAdmission;
 use crate::broker::client::{BrokerCloseReason, Client};
-use crate::cluster::handover::{DrainTarget, preferred_node};
+use crate::cluster::custody::handover::{DrainTarget, preferred_node};
 
 /// The nodes that clients are sent to while this node is drained.
 #[derive(Debug, Default)]

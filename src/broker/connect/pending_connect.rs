@@ -22,7 +22,7 @@ use super::takeover_order::QueuedTakeover;
 use crate::broker::auth::{AuthMethodAnswer, ConnectRefused, ProvedIdentity, auth, step_auth_exchange};
 use crate::broker::client::AttachedConnection;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
-use crate::cluster::handover::{ConnectionSuperseded, PendingSession};
+use crate::cluster::custody::handover::{ConnectionSuperseded, PendingSession};
 use crate::cluster::sets::RequestedSessionKind;
 
 /// The future that a connect waits for. Dropping it cancels the wait. The error is the reason code for CONNACK.

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 use rumormq_mqtt::codec::packet::QoS;
 use rumormq_router::observation::trace::{Happening, TraceEvent};
 use rumormq_session::{DropReason, SentPacketCounts, SessionDeliveryOutcome};
+use rumormq_stream::grace_period::PublishRoutingGuard;
 
 use super::metrics::BrokerMetrics;
 use crate::broker::client::{
     Client, ClientState, DurabilityGate, OpenDeliveryBurst, OutputSourceConnection, SessionSaveState,
     UnsavedDeliveryBurst, WaitingSenderKind, WriteStats, delivery_time,
 };
-use crate::cluster::stream::grace_period::PublishRoutingGuard;
 
 /// Collects the clients to flush and the metric counts during one turn: the work that the task of a connection, a link
 /// or a timer does before it yields.

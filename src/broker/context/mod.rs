@@ -19,6 +19,7 @@ use std::time::{Duration, Instant};
 use parking_lot::RwLock;
 use rumormq_custody::NodePhase;
 use rumormq_gossip::{MemberState, Stamp};
+use rumormq_machine::activity::PeriodicWorkSignal;
 use rumormq_machine::clock;
 use rumormq_router::observation::slow::SlowSubscribers;
 use rumormq_router::observation::top_topics::TopTopics;
@@ -29,7 +30,6 @@ use crate::broker::naming::is_edge_link_client;
 use crate::broker::record::SessionRecoveryPoint;
 use crate::broker::settings::Limits;
 use crate::cluster::Cluster;
-use crate::cluster::activity::PeriodicWorkSignal;
 pub use batch::FlushAndMetricsBatch;
 pub(crate) use batch::STATE_CHANGES_BEFORE_YIELD;
 pub use disconnects::{DisconnectReason, Disconnected};
@@ -172,7 +172,7 @@ impl BrokerContext {
         self.cluster.get().map_or(NodePhase::Serving, |cluster| cluster.context.phase())
     }
 
-    /// See [`Replicas::is_cut_off_from`](crate::cluster::replicas::Replicas::is_cut_off_from).
+    /// See [`Replicas::is_cut_off_from`](crate::cluster::custody::replicas::Replicas::is_cut_off_from).
     pub(crate) fn is_cut_off_from(&self, heard: Instant, now: Instant) -> bool {
         self.cluster.get().is_some_and(|cluster| cluster.replicas.is_cut_off_from(heard, now))
     }

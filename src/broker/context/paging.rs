@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 
 use super::BrokerContext;
 use crate::broker::client::{Client, ClientState};
-use crate::cluster::shared::NamedBacklogs;
+use crate::cluster::delivery::shared::NamedBacklogs;
 
 /// The requests to load runs (stored groups of backlog messages) that clients wait for. A client has at most one.
 #[derive(Debug, Default)]

@@ -15,6 +15,7 @@ use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, BlockRef, CountedPublishIds, LossReason, MessageRun,
     NoLongerOwedReason,
 };
+use rumormq_wire::origin_id_of;
 
 use crate::broker::client::Client;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
@@ -25,7 +26,6 @@ use crate::broker::routing::Routing;
 use crate::broker::sessions::Sessions;
 use crate::broker::shared::ShareGroups;
 use crate::cluster::host::{ClaimPurpose, DepartingSessionHandle, SessionPortion};
-use crate::cluster::origin_id_of;
 
 /// Gives up sessions that other nodes claim.
 pub struct OutgoingHandovers {

@@ -194,9 +194,7 @@ impl SessionInstaller {
     pub(super) fn member_origins(&self) -> Vec<u64> {
         self.context
             .cluster()
-            .map(|cluster| {
-                cluster.context.roster().latest_starts().map(crate::cluster::origin_id_of).collect()
-            })
+            .map(|cluster| cluster.context.roster().latest_starts().map(rumormq_wire::origin_id_of).collect())
             .unwrap_or_default()
     }
 

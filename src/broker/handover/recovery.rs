@@ -7,14 +7,13 @@ use rumormq_gossip::Stamp;
 use rumormq_machine::clock::{self, InstantWallConverter};
 use rumormq_session::saved::SavedSessionState;
 use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, LossReason};
+use rumormq_wire::origin_id_of;
 
 use super::SessionInstaller;
 use super::install::SessionSnapshotSource;
 use crate::broker::persistence::RestoredSession;
 use crate::broker::record::{SessionRecordSnapshot, SessionSnapshotHeader};
-use crate::cluster::host::MalformedSession;
-use crate::cluster::host::ReplicatedSession;
-use crate::cluster::origin_id_of;
+use crate::cluster::host::{MalformedSession, ReplicatedSession};
 
 impl SessionInstaller {
     pub(crate) fn restore_session(&self, restored: RestoredSession) -> Result<(), MalformedSession> {

@@ -5,7 +5,7 @@ use rumormq_storage::history::{
 };
 
 use super::Histories;
-use crate::cluster::shared::StoredHistoryPage;
+use crate::cluster::delivery::shared::StoredHistoryPage;
 
 impl Histories {
     /// Answers a query from this node's history records. `is_far` means that the reader is in another site, so

@@ -14,18 +14,17 @@ use rumormq_gossip::{Entry, IncarnationId, Stamp};
 use rumormq_mqtt::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
 use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
 use rumormq_router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
+use rumormq_wire::GroupRebalanceMessage;
 
 use crate::broker::Broker;
 use crate::broker::client::Handled;
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::publish::ForwardedPublishReceiver;
-use crate::cluster::host::SharedMessage;
 use crate::cluster::host::{
     ArrivingSessionHandle, ClaimPurpose, ClientSessionAwareness, DepartingSessionHandle, ForwardHost,
     HybridTime, InboundForwardHandler, MalformedSession, MergedSessionPart, ReplicatedDataHost,
-    RetainedSource, RouteHost, SessionHost, WhenStored,
+    RetainedSource, RouteHost, SessionHost, SharedMessage, WhenStored,
 };
-use crate::cluster::wire::GroupRebalanceMessage;
 
 /// The cluster's handle to the broker. The reference is weak, so that the cluster does not keep the broker alive.
 pub struct ClusterHost(pub Weak<Broker>);

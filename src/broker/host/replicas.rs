@@ -10,8 +10,10 @@ use rumormq_custody::{
     WillNews,
 };
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::activity::PeriodicWorkSignal;
 use rumormq_machine::clock;
 use rumormq_mqtt::topic::Topic;
+use rumormq_wire::custody::PublishedWill;
 
 use super::ClusterHost;
 use crate::broker::Broker;
@@ -19,10 +21,7 @@ use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::HeldReplicas;
 use crate::broker::record::PendingWill;
 use crate::broker::retained::value;
-use crate::cluster::activity::PeriodicWorkSignal;
-use crate::cluster::host::MalformedSession;
-use crate::cluster::host::{ReplicaHost, ReplicatedSession};
-use crate::cluster::wire::custody::PublishedWill;
+use crate::cluster::host::{MalformedSession, ReplicaHost, ReplicatedSession};
 
 impl ClusterHost {
     /// Calls `work` with the broker, if it still exists.

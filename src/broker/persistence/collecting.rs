@@ -13,8 +13,8 @@ use super::saved_message::{SavedDelayedMessage, SavedMessage};
 use super::{AfterSaveActions, BrokerStorage, CollectedSaveBatch, DELAYED_MESSAGES_TABLE};
 use crate::broker::client::WaitingSenderKind;
 use crate::cluster::SavedForwardPositions;
-use crate::cluster::forward::StoredForwardStreamKey;
-use crate::cluster::replicas::ReplicaScope;
+use crate::cluster::custody::replicas::ReplicaScope;
+use crate::cluster::delivery::forward::StoredForwardStreamKey;
 
 impl BrokerStorage {
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.

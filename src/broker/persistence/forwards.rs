@@ -7,13 +7,13 @@ use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use rumormq_machine::clock::InstantWallConverter;
 use rumormq_mqtt::message::Message;
 use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
+use rumormq_stream::SavedForward;
+use rumormq_wire::forward::PublishNumberAndStamp;
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
 use super::entries::{decode_pair_or_default, for_each_raw, write};
-use crate::cluster::forward::{ForwardStreamId, StoredForwardChange, StoredForwardStreamKey};
-use crate::cluster::stream::SavedForward;
-use crate::cluster::wire::forward::PublishNumberAndStamp;
+use crate::cluster::delivery::forward::{ForwardStreamId, StoredForwardChange, StoredForwardStreamKey};
 
 /// The table of messages that this node has to forward: a [`PendingForwardEntry`] by the destination's name and the position
 /// in the stream.

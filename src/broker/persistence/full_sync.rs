@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 
 use super::BrokerStorage;
 use crate::broker::client::Client;
-use crate::cluster::replicas::ReplicaScope;
+use crate::cluster::custody::replicas::ReplicaScope;
 
 /// How many whole sessions are collected for one batch. Clients wait while they are collected.
 const FULL_SYNC_SESSIONS_PER_BATCH: usize = 1000;

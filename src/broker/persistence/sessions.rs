@@ -18,6 +18,7 @@ use rumormq_session::image::SessionDeliveryProgress;
 use rumormq_session::saved::{SavedQueueEntry, SavedSessionState, SessionDiff};
 use rumormq_session::version::SessionVersion;
 use rumormq_storage::store::{StoreChanges, StoreTable};
+use rumormq_wire::origin_id_of;
 
 use super::BrokerStorage;
 use super::bundles::{BundledOfflineMessage, OfflineMessageBundles};
@@ -32,7 +33,6 @@ use crate::broker::client::{
 };
 use crate::broker::context::BrokerContext;
 use crate::broker::record::{SessionMergeLog, SessionSnapshotHeader};
-use crate::cluster::origin_id_of;
 
 /// The table of sessions without their messages: a [`SessionSnapshotHeader`] and its [`SessionMergeLog`] by session number.
 pub(super) const SESSION_HEADERS_TABLE: StoreTable = StoreTable("sessions");

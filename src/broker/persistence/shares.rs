@@ -13,15 +13,15 @@ use rumormq_session::Session;
 use rumormq_session::saved::SavedSessionState;
 use rumormq_storage::backlog::MessageRun;
 use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
+use rumormq_wire::origin_id_of;
 use serde::{Deserialize, Serialize};
 
 use super::BrokerStorage;
 use super::entries::{decode_number_key, decode_pair_or_default, for_each_raw, write};
 use crate::broker::context::BrokerContext;
+use crate::cluster::Cluster;
+use crate::cluster::delivery::shared::{BacklogChange, BacklogKey, NamedBacklogs, StoredGroupBacklog};
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
-use crate::cluster::shared::BacklogKey;
-use crate::cluster::shared::{BacklogChange, NamedBacklogs, StoredGroupBacklog};
-use crate::cluster::{Cluster, origin_id_of};
 
 /// The table of messages that wait for groups: a [`SavedGroupMessage`] and its position in the backlog, by entry number. For a
 /// [`NonPersistentMemberMessage`], the origin that also holds the message follows.

@@ -8,14 +8,14 @@ use rumormq_router::MatchedReceivers;
 use rumormq_session::IncomingPublishAction;
 use rumormq_session::ack_ring::{AckSlot, OwedAck};
 use rumormq_storage::backlog::trace_publish_identity;
+use rumormq_stream::{Receipt, WaitingPublisher};
+use rumormq_wire::forward::ForwardTargetGroups;
 
 use super::PublishPipeline;
 use crate::broker::client::{Client, ClientState, SenderAwaitingAck, Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::PublishArrivalPath;
 use crate::broker::persistence::BrokerStorage;
-use crate::cluster::host::{Receipt, WaitingPublisher};
-use crate::cluster::wire::forward::ForwardTargetGroups;
 use crate::cluster::{Peer, RetainedWrite};
 
 /// A publisher that has to get a PUBACK or PUBREC.

@@ -7,13 +7,14 @@ use rumormq_gossip::Stamp;
 use rumormq_machine::clock;
 use rumormq_mqtt::message::{ApplicationMessage, DeliveryTokenOrigin, PublishId};
 use rumormq_router::MatchCache;
+use rumormq_stream::Receipt;
+use rumormq_wire::forward::ForwardRecipients;
 
 use super::PublishPipeline;
 use crate::broker::client::{SenderAwaitingAck, Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::PublishArrivalPath;
-use crate::cluster::host::{ForwardCopy, InboundForwardHandler, Receipt};
-use crate::cluster::wire::forward::ForwardRecipients;
+use crate::cluster::host::{ForwardCopy, InboundForwardHandler};
 
 /// Delivers the publishes that another node forwards over one link.
 pub struct ForwardedPublishReceiver {

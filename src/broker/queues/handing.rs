@@ -13,6 +13,7 @@ use rumormq_mqtt::topic::Topic;
 use rumormq_router::{GroupMemberSelector, MatchOptions};
 use rumormq_session::frames::PublishFrames;
 use rumormq_session::{DropReason, Session, SessionDeliveryOutcome};
+use rumormq_wire::{GroupMemberLoad, GroupRebalanceMessage};
 
 use super::JobQueues;
 use super::inbox::{JobAwaitingWorker, JobSendResult};
@@ -21,12 +22,10 @@ use super::table::{QueueId, QueueTable, ServedQueue};
 use super::worker::{Worker, WorkerId};
 use crate::broker::client::{BrokerCloseReason, Client};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::broker::delivery::DeliveryCause;
 use crate::broker::delivery::{
-    CachedReadAccess, DeliverySkipReason, JobOrRecordAccess, QueueOrHistorySubscription,
+    CachedReadAccess, DeliveryCause, DeliverySkipReason, JobOrRecordAccess, QueueOrHistorySubscription,
 };
 use crate::cluster::Cluster;
-use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage};
 
 /// The connection of a worker.
 pub(super) struct WorkerConnection {

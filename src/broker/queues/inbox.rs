@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 use rumormq_mqtt::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
+use rumormq_wire::{GroupMemberLoad, GroupRebalanceMessage};
 
 use super::attempts::JobAttempts;
 use super::table::QueueId;
 use super::worker::{SentJob, WorkerId, Workers};
-use crate::cluster::wire::{GroupMemberLoad, GroupRebalanceMessage};
 
 /// The jobs of one queue that wait on this node for a local worker. `handle_*` take input, and `poll_*` give output.
 /// Outcomes are reported directly to the jobs' origins.

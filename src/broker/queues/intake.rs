@@ -6,13 +6,13 @@ use rumormq_mqtt::codec::packet::QoS;
 use rumormq_mqtt::message::{DeliveryTokenOrigin, JobLeaseId, Message, SharedDeliveryOutcome};
 use rumormq_mqtt::topic::SubscriptionFilter;
 use rumormq_router::ShareGroup;
+use rumormq_wire::forward::ForwardedGroupDelivery;
 
 use super::JobQueues;
 use super::attempts::JobAttempts;
 use super::inbox::JobAwaitingWorker;
 use crate::broker::client::{Subscriber, WaitingSenderKind};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::cluster::wire::forward::ForwardedGroupDelivery;
 
 impl JobQueues {
     /// Appends a job with QoS 1 or 2. Its publisher is answered when the job is done or stored, whichever is first.

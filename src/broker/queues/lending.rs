@@ -8,6 +8,7 @@ use rumormq_gossip::IncarnationId;
 use rumormq_mqtt::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
 use rumormq_router::{ShareGroup, ShareTarget, Strategy};
 use rumormq_storage::backlog::BacklogEntry;
+use rumormq_wire::forward::OwnedGroupDelivery;
 
 use super::attempts::{JobAttempts, RetryDecision};
 use super::inbox::JobAwaitingWorker;
@@ -16,9 +17,8 @@ use super::mailbox::JobOutcomeReporter;
 use super::table::ServedQueue;
 use super::{JobQueues, WantedRuns};
 use crate::broker::client::Subscriber;
+use crate::cluster::delivery::shared::NamedBacklogs;
 use crate::cluster::host::GroupBacklogEntry;
-use crate::cluster::shared::NamedBacklogs;
-use crate::cluster::wire::forward::OwnedGroupDelivery;
 use crate::cluster::{Cluster, Peer};
 
 /// The most jobs of one queue that are handled in one pass, before other work gets to run.

@@ -3,14 +3,15 @@
 use std::time::{Duration, Instant};
 
 use rumormq_machine::clock::InstantWallConverter;
-use rumormq_storage::backlog::{Backlog, BacklogReceiver, ClockSteps, LossReason};
-use rumormq_storage::backlog::{Retention, RetentionConfigTable};
+use rumormq_storage::backlog::{
+    Backlog, BacklogReceiver, ClockSteps, LossReason, Retention, RetentionConfigTable,
+};
 
 use super::JobQueues;
 use super::lending::QUEUE_JOBS_PER_PASS_MAX;
 use super::table::ServedQueue;
+use crate::cluster::delivery::shared::NamedBacklogs;
 use crate::cluster::host::GroupBacklogEntry;
-use crate::cluster::shared::NamedBacklogs;
 
 impl JobQueues {
     /// Drops the oldest jobs and dead letters beyond the queue's limits. Returns `false` if more are left to drop in

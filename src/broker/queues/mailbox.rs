@@ -8,13 +8,12 @@ use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
 use rumormq_mqtt::message::{DeliveryTokenOrigin, JobLeaseId, SharedDeliveryOutcome};
 use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_wire::GroupRebalanceMessage;
 use tokio::sync::Notify;
 
 use super::inbox::JobAwaitingWorker;
 use super::worker::WorkerId;
-use crate::broker::client::Client;
-use crate::broker::client::UnsavedDeliveryBurst;
-use crate::cluster::wire::GroupRebalanceMessage;
+use crate::broker::client::{Client, UnsavedDeliveryBurst};
 
 pub(super) enum QueueEvent {
     /// The queue may have jobs to give out.

@@ -47,16 +47,15 @@ use rumormq_mqtt::message::{JobLeaseId, SharedDeliveryOutcome};
 use rumormq_mqtt::topic::SubscriptionFilter;
 use rumormq_router::{GroupMemberSelector, Router, Strategy};
 use rumormq_storage::backlog::MessageRun;
+use rumormq_wire::GroupRebalanceMessage;
 
 use crate::broker::auth::ClientAccessControl;
-use crate::broker::client::Client;
-use crate::broker::client::Subscriber;
+use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
 use crate::broker::delivery::Deliverer;
 use crate::broker::persistence::BrokerStorage;
 use crate::broker::settings::QueueConfig;
 use crate::cluster::Cluster;
-use crate::cluster::wire::GroupRebalanceMessage;
 use mailbox::{QueueEvent, QueueEventMailbox};
 pub use orders::{InspectedJob, LocalQueueStats};
 use table::QueueTable;

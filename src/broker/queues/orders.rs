@@ -15,8 +15,8 @@ use super::table::ServedQueue;
 use super::worker::Workers;
 use super::{JobQueues, WantedRuns};
 use crate::cluster::Cluster;
+use crate::cluster::delivery::shared::NamedBacklogs;
 use crate::cluster::host::GroupBacklogEntry;
-use crate::cluster::shared::NamedBacklogs;
 
 /// A queue or a worker counts as stuck after this time without progress, plus the queue's `ack_wait` if it has one.
 const QUEUE_OR_WORKER_STUCK_AFTER: Duration = Duration::from_secs(60);

@@ -126,7 +126,7 @@ impl Default for RateLimits {
 #[doc(hidden)]
 pub fn is_too_large_for_links(bytes: usize) -> bool {
     // A frame also has the message's recipients, and a packet ends 1 MiB below the frame.
-    bytes > crate::cluster::wire::frame::MAX_BODY_LEN - (3 << 18)
+    bytes > rumormq_wire::frame::MAX_BODY_LEN - (3 << 18)
 }
 
 impl Default for Limits {

@@ -8,8 +8,8 @@ use rumormq_storage::backlog::MessageRun;
 
 use super::ShareGroups;
 use crate::broker::context::FlushAndMetricsBatch;
+use crate::cluster::delivery::shared::SharedMessageStore;
 use crate::cluster::host::{GroupBacklogEntry, SharedMessage};
-use crate::cluster::shared::SharedMessageStore;
 
 /// The most messages that are taken from one group's backlog before other work runs.
 const GROUP_BACKLOG_MESSAGES_PER_PASS: usize = 1000;

@@ -24,6 +24,7 @@ use rumormq_session::{DropReason, SessionDeliveryOutcome};
 use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
 };
+use rumormq_wire::forward::{ForwardedGroupDelivery, OwnedGroupDelivery};
 
 use super::ShareGroups;
 use super::offer::GroupDeliveryAttempt;
@@ -32,7 +33,6 @@ use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::cluster::Peer;
 use crate::cluster::host::SharedMessage;
-use crate::cluster::wire::forward::{ForwardedGroupDelivery, OwnedGroupDelivery};
 
 /// The result of looking for a group member that takes a message.
 enum MemberOfferOutcome {

@@ -11,8 +11,8 @@ use rumormq_router::{GroupMemberSelector, PeerGroupMembers, ShareGroup, Strategy
 
 use super::ShareGroups;
 use crate::broker::client::{Client, ClientGuard, Subscriber};
+use crate::cluster::delivery::shared::SharedMessageKeepResult;
 use crate::cluster::host::SharedMessage;
-use crate::cluster::shared::SharedMessageKeepResult;
 
 impl ShareGroups {
     /// Returns the group of a shared subscription, if it has a member on any node.

@@ -8,10 +8,9 @@ use std::path::PathBuf;
 
 use clap::Args;
 use rumormq::admin::next_page;
-use rumormq::admin::view::HistoriesView;
-use rumormq::admin::view::{BackupList, BackupPage, ClusterView, MemberState, StatsView};
+use rumormq::admin::view::{BackupList, BackupPage, ClusterView, HistoriesView, MemberState, StatsView};
 use rumormq::broker::BackupKeyKind;
-use rumormq::cluster::shared::BacklogKey;
+use rumormq::cluster::delivery::shared::BacklogKey;
 use rumormq_machine::clock;
 
 use super::file::{BACKUP_VERSION_BASE, BACKUP_VERSION_WITH_HISTORIES, BACKUP_VERSION_WITH_REVOCATIONS};

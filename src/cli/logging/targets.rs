@@ -8,6 +8,10 @@ use tracing_subscriber::filter::Targets;
 const TARGETS: &[(&str, &str)] = &[
     ("rumormq::access", "rumormq_access"),
     ("rumormq::backlog", "rumormq_storage::backlog"),
+    ("rumormq::cluster", "rumormq::cluster::custody"),
+    ("rumormq::cluster", "rumormq::cluster::delivery"),
+    ("rumormq::cluster", "rumormq::cluster::driver"),
+    ("rumormq::cluster::stream", "rumormq_stream"),
     ("rumormq::http_client", "rumormq_machine::http_client"),
     ("rumormq::machine", "rumormq_machine"),
     ("rumormq::pki", "rumormq_machine::pki"),

@@ -7,11 +7,10 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_custody::StreamRetentionPins;
 use rumormq_gossip::IncarnationId;
+use rumormq_stream::{Receipt, Received, WaitingPublisher};
+use rumormq_wire::origin_id_of;
 
-use crate::cluster::host::{Receipt, WaitingPublisher};
 use crate::cluster::membership::Peer;
-use crate::cluster::stream::Received;
-use crate::cluster::wire::origin_id_of;
 
 /// Acknowledges forwarded publishes to one origin once they are safe on this node. Each receipt stands for publishes
 /// that were read together, and its `slot` is the stream position of the first.
@@ -20,7 +19,7 @@ pub(super) struct DeferredAcks {
     pub origin: IncarnationId,
     pub received: Received,
     pub floors: Arc<Mutex<StreamRetentionPins>>,
-    /// Whether the link's reader [holds acknowledgements back](crate::cluster::stream::ForwardAckThrottle) for slow subscribers. The
+    /// Whether the link's reader [holds acknowledgements back](rumormq_stream::ForwardAckThrottle) for slow subscribers. The
     /// reader then sends the next one itself.
     pub is_held: AtomicBool,
 }

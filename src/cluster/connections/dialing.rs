@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 use rumormq_gossip::probe::NetworkConditions;
-use rumormq_machine::{clock, spawn};
+use rumormq_machine::{clock, spawn, wakeups};
 
 use super::better_network::seek_better_networks;
 use super::dial_host::{dial_host, dial_missing, dial_node};
+use crate::cluster::Cluster;
 use crate::cluster::network::addresses::MDNS_SEED;
 use crate::cluster::network::dialer::{
     DialOutcome, DialTargetStatus, DialUrgency, NodeDialTarget, SEED_DIAL_STATUS,
@@ -17,7 +18,6 @@ use crate::cluster::network::dialer::{
 use crate::cluster::network::link_state::LinkTransport;
 use crate::cluster::network::window::{DialTurns, SendClass};
 use crate::cluster::transport::{DialPlan, MemberDialTarget};
-use crate::cluster::{Cluster, wakeups};
 
 /// The time between two attempts to find any of the missing members.
 const MISSING_MEMBER_DIAL_EVERY: Duration = Duration::from_secs(10);

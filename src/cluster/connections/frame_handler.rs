@@ -6,19 +6,18 @@ use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
 use rumormq_mqtt::message::PublishId;
+use rumormq_stream::{ForwardAckThrottle, ForwardSequenceVerdict, InboundPathId, Receipt, Received};
+use rumormq_wire::custody::{CustodyMessage, ReplicaMessage};
+use rumormq_wire::forward::{self, ForwardAck, ForwardRecipients, ForwardSkip, append_small_frame};
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::relay::{self, StreamPositionReply, StreamPositionRequest};
+use rumormq_wire::{SharedDeliveryReport, kind, origin_id_of};
 
 use super::deferred_acks::DeferredAcks;
 use crate::cluster::Cluster;
-use crate::cluster::host::{ForwardCopy, InboundForwardHandler, Receipt};
+use crate::cluster::host::{ForwardCopy, InboundForwardHandler};
 use crate::cluster::membership::{Peer, SharedMessageOrigin};
 use crate::cluster::network::link::{LinkError, decode_frame_body};
-use crate::cluster::stream::ForwardAckThrottle;
-use crate::cluster::stream::{ForwardSequenceVerdict, InboundPathId, Received};
-use crate::cluster::wire::custody::{CustodyMessage, ReplicaMessage};
-use crate::cluster::wire::forward::{self, ForwardAck, ForwardRecipients, ForwardSkip, append_small_frame};
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::relay::{self, StreamPositionReply, StreamPositionRequest};
-use crate::cluster::wire::{SharedDeliveryReport, kind, origin_id_of};
 
 /// Handles the frames that one incarnation of a peer sends over one link or relayed path. For each batch of frames,
 /// call `begin`, then `handle_frame` for each, then `finish`.

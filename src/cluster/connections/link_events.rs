@@ -10,10 +10,11 @@ use rumormq_gossip::{
     Digest, Incarnation, IncarnationId, Message, MessageError, NodeName, Observation, Status,
 };
 use rumormq_machine::clock;
+use rumormq_stream::{Received, confirm_all};
+use rumormq_wire::{kind, origin_id_of};
 use tokio::sync::Notify;
 
 use crate::cluster::Cluster;
-use crate::cluster::host::confirm_all;
 use crate::cluster::membership::{Link, Peer, RelayedPeers};
 use crate::cluster::network::hop::HopQueue;
 use crate::cluster::network::link::{
@@ -21,8 +22,6 @@ use crate::cluster::network::link::{
 };
 use crate::cluster::network::link_state::{FAST, LinkLivenessProof, LinkTransport, is_slow};
 use crate::cluster::observe::TcpWireMeter;
-use crate::cluster::stream::Received;
-use crate::cluster::wire::{kind, origin_id_of};
 
 impl Cluster {
     pub(crate) fn hello(&self) -> LinkHello {

@@ -10,6 +10,10 @@ use std::time::{Duration, Instant};
 
 use bytes::BytesMut;
 use rumormq_machine::clock;
+use rumormq_stream::Received;
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::gossip::RETAINED_SETS;
+use rumormq_wire::kind;
 use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
@@ -22,11 +26,7 @@ use crate::cluster::network::hop::{HopDecoderOutput, HopRecordDecoder, SlowHopRe
 use crate::cluster::network::link::{
     LinkError, ReadHalf, RecordOpener, decode_frame_body, decrypt_received_into,
 };
-use crate::cluster::stream::Received;
 use crate::cluster::wan_link::WanLink;
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::gossip::RETAINED_SETS;
-use crate::cluster::wire::kind;
 
 /// Time between two checks whether to send an acknowledgement that is held back.
 const DELAYED_ACK_CHECK_EVERY: Duration = Duration::from_millis(5);

@@ -4,6 +4,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::Message;
+use rumormq_wire::forward::append_small_frame;
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::gossip::{ACK, DELTA, LINK_STATE_SET, PULL};
+use rumormq_wire::kind;
+use rumormq_wire::relay::RoutedHead;
 
 use super::link::RemoteEnd;
 use crate::cluster::Cluster;
@@ -11,12 +16,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::membership::Link;
 use crate::cluster::network::hop::{HopDrops, HopFrameRole, HopFrameSource, LinkWriteBatch, QueuedFrame};
 use crate::cluster::network::link::{LossProbeBudget, TailLossProbes};
-use crate::cluster::sets::{LINK_STATE_SET, ReplicatedSets};
-use crate::cluster::wire::forward::append_small_frame;
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::gossip::{ACK, DELTA, PULL};
-use crate::cluster::wire::kind;
-use crate::cluster::wire::relay::RoutedHead;
+use crate::cluster::sets::ReplicatedSets;
 
 /// The most bytes for the directly linked peer in the link's own queue. Further frames stay in the peer's queue.
 const LINK_QUEUE_DIRECT_BYTES_MAX: usize = 4 << 20;

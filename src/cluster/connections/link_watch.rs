@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::probe::NetworkConditions;
 use rumormq_machine::backoff::Backoff;
 use rumormq_machine::clock;
+use rumormq_wire::forward::append_small_frame;
+use rumormq_wire::kind;
 
 use crate::cluster::Cluster;
 use crate::cluster::membership::{Link, Peer};
 use crate::cluster::network::link::{LinkError, PingVerdict};
 use crate::cluster::network::link_state::{FAST, LinkTransport, is_slow};
-use crate::cluster::wire::forward::append_small_frame;
-use crate::cluster::wire::kind;
 
 /// The time between two pings while their answers are needed.
 const BUSY_LINK_PING_EVERY: Duration = Duration::from_millis(550);

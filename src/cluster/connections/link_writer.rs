@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 use futures_util::future::OptionFuture;
 use rumormq_gossip::probe::NetworkConditions;
 use rumormq_machine::clock;
+use rumormq_wire::relay::RoutedHead;
+use rumormq_wire::{BytesByPurpose, TrafficPurpose, frame, kind};
 use tokio::io::AsyncWriteExt;
 use tokio::time::{sleep, sleep_until, timeout};
 
@@ -27,9 +29,6 @@ use crate::cluster::network::link::{LinkError, RecordSealer, TransportHandle, Wr
 use crate::cluster::network::link_state::is_slow;
 use crate::cluster::network::window::{FULL_WRITE_BYTES_MIN, SendClass, SendDemand, SendGrant, SentPiece};
 use crate::cluster::wan_link::WanLink;
-use crate::cluster::wire::frame;
-use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 
 /// On a recently congested network, packet headers and acknowledgements cost more than small frames. So after a write
 /// of fewer bytes than this, the writer collects frames.

@@ -8,10 +8,10 @@ use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{ApplicationLinks, LinkNews};
 use rumormq_gossip::probe::MemberConnection;
 use rumormq_machine::{clock, spawn};
+use rumormq_wire::{frame, kind};
 
 use crate::cluster::Cluster;
 use crate::cluster::membership::Link;
-use crate::cluster::wire::{frame, kind};
 
 /// Gives the membership protocol access to the cluster's links and paths. No method waits for the lock of the
 /// replicated sets, which a large merge holds for long.

@@ -6,14 +6,14 @@ use rumormq_gossip::chitchat::{self, Datagrams, Liveness};
 use rumormq_gossip::probe::MemberLiveness;
 use rumormq_gossip::{Head, Incarnation, Observation, SetId};
 use rumormq_machine::clock;
+use rumormq_wire::gossip::REPLICATED_SET_SPECS;
+use rumormq_wire::{
+    LAST_FOUND_INCARNATION_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, latest_change_gossip_key,
+};
 
 use super::membership_links::MembershipLinks;
 use crate::cluster::Cluster;
 use crate::cluster::membership::{Observations, status};
-use crate::cluster::sets::REPLICATED_SET_SPECS;
-use crate::cluster::wire::{
-    LAST_FOUND_INCARNATION_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, latest_change_gossip_key,
-};
 
 /// Passes on the events of the membership protocol. Restarts the protocol when the node has a new incarnation.
 pub async fn observe_members(

@@ -8,14 +8,14 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::relay::RoutedHead;
+use rumormq_wire::{kind, origin_id_of};
 
 use super::frame_handler::FrameHandler;
 use crate::cluster::Cluster;
 use crate::cluster::membership::Link;
 use crate::cluster::network::link::LinkError;
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{kind, origin_id_of};
 
 /// A frame handler for each node whose routed frames arrive over one link or WAN link. Only members get one.
 #[derive(Default)]

@@ -6,22 +6,23 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{Head, IncarnationId, MemberState, NodeName, Observation, Status};
-use rumormq_machine::{clock, spawn};
+use rumormq_machine::{clock, spawn, wakeups};
 use rumormq_storage::store::KnownPeer;
+use rumormq_stream::PathDelay;
+use rumormq_wire::gossip::{REPLICATED_SET_SPECS, SITE_DIRECTORY_SET, crosses_wan_links};
+use rumormq_wire::relay::RoutedHead;
+use rumormq_wire::{NODE_STATUS_KEY, latest_change_gossip_key, node_name_hash};
 
 use super::dial_host::dial_site;
 use super::site_status::{BacklogRates, SITE_BACKLOG_MEASURE_EVERY};
+use crate::cluster::Cluster;
 use crate::cluster::membership::RelayPath;
 use crate::cluster::network::link::AdvertisedAddresses;
-use crate::cluster::network::link_state::PathDelay;
-use crate::cluster::sets::{REPLICATED_SET_SPECS, SITE_DIRECTORY_SET, SetReplication, crosses_wan_links};
+use crate::cluster::sets::SetReplication;
 use crate::cluster::sites::{
     MULTI_SITE_MEMBERS_MAX, NodeSiteAndAddress, RemoteSiteMember, SiteDialTarget, SiteDialer, SiteDirectory,
     SiteDirectoryNodeEntry, SiteMemberState, SiteName, SiteStreamPacer, topology,
 };
-use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{NODE_STATUS_KEY, latest_change_gossip_key, node_name_hash};
-use crate::cluster::{Cluster, wakeups};
 
 /// How long a starting node waits to meet the members of its own site before it dials another site.
 const OWN_SITE_WAIT_BEFORE_WAN_DIAL: Duration = Duration::from_secs(1);

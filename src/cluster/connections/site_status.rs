@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
+use rumormq_machine::wakeups;
 
 use super::site_review::LastSeenSiteTopology;
+use crate::cluster::Cluster;
 use crate::cluster::context::{SiteStatus, WanLinkStatus};
 use crate::cluster::observe::{CONVERGENCE_PATIENCE, EventSubject, NewClusterEvent};
 use crate::cluster::sites::{SiteMemberState, SiteName, topology};
-use crate::cluster::{Cluster, wakeups};
 
 /// The time between two measurements of the backlogs.
 pub(super) const SITE_BACKLOG_MEASURE_EVERY: Duration = Duration::from_secs(1);

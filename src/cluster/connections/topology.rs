@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rumormq_machine::clock;
+use rumormq_machine::wakeups::{self, BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
+use rumormq_wire::gossip::ACCESS_CONTROL_SET;
 
 use super::dialing::DialTimers;
-use crate::cluster::sets::ACCESS_CONTROL_SET;
-use crate::cluster::wakeups::{BUSY_JOB_TICK_EVERY, earliest, next_busy_tick, next_waiting_tick};
-use crate::cluster::{Cluster, wakeups};
+use crate::cluster::Cluster;
 
 /// The longest time between two updates of when each present member was last seen.
 const MEMBER_LAST_SEEN_UPDATE_EVERY: Duration = Duration::from_secs(10);

@@ -8,19 +8,19 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::probe::NetworkConditions;
-use rumormq_machine::{clock, spawn};
+use rumormq_machine::{clock, spawn, wakeups};
+use rumormq_wire::origin_id_of;
 
 use super::dial_host::change_transport;
 use super::link_watch::TransportSwitchAttempts;
 use super::site_status::SITE_BACKLOG_MEASURE_EVERY;
+use crate::cluster::Cluster;
 use crate::cluster::membership::Link;
 use crate::cluster::network::hop::WanControl;
 use crate::cluster::network::link::{LinkError, LinkHello};
 use crate::cluster::network::link_state::{LinkLivenessProof, LinkMeasurements, LinkTransport};
 use crate::cluster::sites::MULTI_SITE_MEMBERS_MAX;
 use crate::cluster::wan_link::{WAN_LINK_PING_EVERY, WanLink};
-use crate::cluster::wire::origin_id_of;
-use crate::cluster::{Cluster, wakeups};
 
 /// A WAN link is closed if nothing arrives for two ping intervals and this many round trips.
 const WAN_SILENCE_TIMEOUT_ROUND_TRIPS: u32 = 8;

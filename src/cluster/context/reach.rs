@@ -5,12 +5,12 @@ use std::time::Instant;
 
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_router::PeerIndex;
+use rumormq_wire::origin_id_of;
 
 use super::ClusterContext;
 use crate::cluster::membership::Peer;
 use crate::cluster::network::link::SUPPORTED_PROTOCOLS;
 use crate::cluster::observe::BottleneckLink;
-use crate::cluster::wire::origin_id_of;
 
 impl ClusterContext {
     /// Returns the origin numbers of this node and all reachable nodes. Such a number stands for an incarnation in

@@ -10,11 +10,11 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
+use rumormq_wire::relay::RoutedHead;
 
 use super::ClusterContext;
 use crate::cluster::membership::Link;
 use crate::cluster::network::link_state::{LinkStatus, PathStatus};
-use crate::cluster::wire::relay::RoutedHead;
 
 impl ClusterContext {
     /// Passes on frames for another node, which have come on the link `from`.

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use rumormq_gossip::IncarnationId;
 use rumormq_machine::clock;
+use rumormq_wire::custody::{CUSTODY_MESSAGE_TAG, CustodyMessage};
+use rumormq_wire::forward::append_small_frame;
+use rumormq_wire::handover::{HandoverMessage, SessionOfferMessage};
+use rumormq_wire::kind;
 use serde::Serialize;
 
 use super::ClusterContext;
-use crate::cluster::wire::custody::{CUSTODY_MESSAGE_TAG, CustodyMessage};
-use crate::cluster::wire::forward::append_small_frame;
-use crate::cluster::wire::handover::{HandoverMessage, SessionOfferMessage};
-use crate::cluster::wire::kind;
 
 /// The maximum size in bytes of one piece of a session that is sent to another node.
 const SESSION_PIECE_BYTES_MAX: usize = 256 << 10;

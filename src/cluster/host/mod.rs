@@ -8,28 +8,27 @@ mod readers;
 mod replicas;
 mod shared_message;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
+pub use readers::{CatchUpHost, CatchUpReply};
+pub use replicas::{ReplicaHost, ReplicatedSession};
 use rumormq_access::SessionUser;
 use rumormq_custody::SessionCatchUpRange;
 use rumormq_gossip::{Entry, IncarnationId, Stamp};
-use rumormq_machine::FastHasher;
 use rumormq_machine::clock;
 use rumormq_mqtt::message::{
     ApplicationMessage, DeliveryTokenOrigin, JobLeaseId, PublishId, SharedDeliveryOutcome,
 };
 use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
 use rumormq_router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
-use tokio::sync::oneshot;
-
-use crate::cluster::wire::GroupRebalanceMessage;
-use crate::cluster::wire::forward::ForwardRecipients;
-pub use readers::{CatchUpHost, CatchUpReply};
-pub use replicas::{ReplicaHost, ReplicatedSession};
+use rumormq_stream::Receipt;
+use rumormq_wire::GroupRebalanceMessage;
+use rumormq_wire::forward::ForwardRecipients;
 pub(crate) use shared_message::DiskEntryHandle;
 pub use shared_message::{GroupBacklogEntry, SharedMessage};
+use tokio::sync::oneshot;
 
 /// The broker as the cluster sees it, with one trait for each subject.
 pub trait Host:
@@ -116,7 +115,7 @@ pub trait ForwardHost {
     fn received_publishes(&self) -> u64;
 }
 
-/// Sessions that move between nodes. See [`handover`](super::handover).
+/// Sessions that move between nodes. See [`handover`](crate::cluster::custody::handover).
 pub trait SessionHost {
     /// Returns the claim with which this node has a client's session, if it has the session. Called while locks of the
     /// cluster are held, so it must not take a lock under which the cluster is called.
@@ -342,49 +341,10 @@ pub trait InboundForwardHandler: Send {
     fn queued_after_burst(&mut self) -> usize;
 }
 
-/// A publisher that waits until its publishes are safe.
-pub trait WaitingPublisher: Send + Sync {
-    /// Confirms the publishes of these receipts, each for one destination. That node has the publish, or it is in the
-    /// buffer for that node. Then sends the acknowledgements that are complete.
-    fn confirm(&self, receipts: &[Receipt], now: Instant);
-}
-
-/// A handle with which a waiting publisher is told that one publish is safe for one destination.
-pub struct Receipt {
-    /// The publisher.
-    pub to: Arc<dyn WaitingPublisher>,
-    /// The position of the publish among those of the publisher.
-    pub slot: u64,
-}
-
-impl std::fmt::Debug for Receipt {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Receipt").field("slot", &self.slot).finish_non_exhaustive()
-    }
-}
-
-/// Confirms all receipts, those of each publisher in order. Each publisher is locked and flushed once.
-#[inline]
-pub fn confirm_all(mut receipts: Vec<Receipt>, now: Instant) {
-    let publisher = |receipt: &Receipt| Arc::as_ptr(&receipt.to).addr();
-    // Groups the receipts by publisher, because one acknowledgement of a peer may be for thousands of them. The order
-    // must not depend on memory addresses, which a simulation cannot repeat.
-    if receipts.chunk_by(|one, next| publisher(one) == publisher(next)).nth(2).is_some() {
-        let mut order = HashMap::with_hasher(FastHasher::default());
-        receipts.sort_by_cached_key(|receipt| {
-            let next = order.len();
-            *order.entry(publisher(receipt)).or_insert(next)
-        });
-    }
-    for of_one in receipts.chunk_by(|one, next| publisher(one) == publisher(next)) {
-        of_one[0].to.confirm(of_one, now);
-    }
-}
-
 /// Identifies a retained message that was written to the replicated set of retained messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RetainedWrite {
-    /// The number to wait for with [`ReplicatedSets::confirm_when_retained_replicated`](super::sets::ReplicatedSets::confirm_when_retained_replicated).
+    /// The number to wait for with [`ReplicatedSets::confirm_when_retained_replicated`](crate::cluster::sets::ReplicatedSets::confirm_when_retained_replicated).
     pub sequence: u64,
     /// Distinguishes the message from earlier and later ones of its topic, on all nodes.
     pub stamp: Stamp,

@@ -9,10 +9,10 @@ use rumormq_custody::{
     ReplicaMetadata, ReplicaNumber, ReplicaSummary, SessionStreamPosition, SupersededDiskData,
 };
 use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_machine::activity::PeriodicWorkSignal;
+use rumormq_wire::custody::PublishedWill;
 
 use super::MalformedSession;
-use crate::cluster::activity::PeriodicWorkSignal;
-use crate::cluster::wire::custody::PublishedWill;
 
 /// Describes a client's session that is in a replica on this node.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,8 +7,9 @@ use rumormq_machine::clock::InstantWallConverter;
 use rumormq_mqtt::message::{Message, MessageDiskCopySlot, PublishId};
 use rumormq_mqtt::topic::SubscriptionFilter;
 use rumormq_storage::backlog::{BacklogEntry, EncodedDelivery, MessageStub};
+use rumormq_stream::WaitingPublisher;
 
-use super::{Receipt, WaitingPublisher};
+use super::Receipt;
 
 /// A message with the shared subscription that it is for.
 #[derive(Clone, Debug)]

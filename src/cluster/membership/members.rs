@@ -7,22 +7,21 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_custody::IncarnationEnd;
-use rumormq_custody::KeeperNames;
+use rumormq_custody::{IncarnationEnd, KeeperNames};
 use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::{IncarnationId, NodeName, Status};
 use rumormq_machine::clock;
+use rumormq_wire::{
+    AWAITED_KEEPERS_KEY, BACKLOGS_FULL_KEY, BLOCKS_DECLINED_FOR_NODES_KEY, CLUSTER_FOUNDED_AT_KEY,
+    DISKLESS_NODE_KEY, FAILING_DISK_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, JOIN_PROGRESS_KEY,
+    KEEPER_NAME_KEY, KNOWS_ALL_MEMBERS_KEY, LARGEST_BACKLOGS_KEY, LAST_COMPLETE_REPLICA_KEY,
+    LINK_PROTOCOL_KEY, NODE_STATUS_DRAINING, NODE_STATUS_KEY, NODE_ZONE_KEY, PROCESS_IDENTITY_KEY,
+    RECOVERY_STATUS_KEY, RECOVERY_STATUS_RESUMED, REPLICATION_WORK_LEFT_KEYS, STOPS_WITHOUT_BACKLOG_KEY,
+    WILLS_KEEPER_KEY, read_origins,
+};
 use tokio::sync::mpsc;
 
 use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
-use crate::cluster::wire::{
-    AWAITED_KEEPERS_KEY, BACKLOGS_FULL_KEY, BLOCKS_DECLINED_FOR_NODES_KEY, CLUSTER_FOUNDED_AT_KEY,
-    DISKLESS_NODE_KEY, FAILING_DISK_KEY, FORMER_KEEPER_KEY, HEIR_OF_ORIGINS_KEY, JOIN_PROGRESS_KEY,
-    KEEPER_NAME_KEY, KNOWS_ALL_MEMBERS_KEY, LAST_COMPLETE_REPLICA_KEY, LINK_PROTOCOL_KEY,
-    NODE_STATUS_DRAINING, NODE_STATUS_KEY, NODE_ZONE_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY,
-    RECOVERY_STATUS_RESUMED, REPLICATION_WORK_LEFT_KEYS, WILLS_KEEPER_KEY, read_origins,
-};
-use crate::cluster::wire::{LARGEST_BACKLOGS_KEY, STOPS_WITHOUT_BACKLOG_KEY};
 
 /// The time within which a process that has crashed is found dead.
 const CRASH_DETECTED_WITHIN: Duration = Duration::from_secs(10);

@@ -21,31 +21,30 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::activity::PeriodicWorkSignal;
 use rumormq_machine::clock;
+use rumormq_machine::wakeups::{AsyncCondvar, earliest, next_busy_tick, next_waiting_tick};
 use rumormq_mqtt::message::{
     ApplicationMessage, DeliveryTokenOrigin, Message, SharedDeliveryOutcome, is_urgent_number,
 };
 use rumormq_storage::backlog::{BacklogSize, LossReason, MessageRun};
-use smallvec::SmallVec;
-
-use crate::cluster::activity::PeriodicWorkSignal;
-use crate::cluster::host::{Receipt, confirm_all};
-use crate::cluster::network::link_state::LinkQualityGauge;
-use crate::cluster::observe::ForwardCounters;
-use crate::cluster::sites::WaitFor;
-use crate::cluster::stream::{
-    Forward, ForwardBudget, ForwardLimits, ForwardStream, OutgoingForward, OutgoingStreamFrame, StreamPause,
-    UnroutedForwardFilter,
+use rumormq_stream::{
+    Forward, ForwardBudget, ForwardLimits, ForwardStream, OutgoingForward, OutgoingStreamFrame, Receipt,
+    StreamPause, UnroutedForwardFilter, confirm_all,
 };
-use crate::cluster::wakeups::{AsyncCondvar, earliest, next_busy_tick, next_waiting_tick};
-use crate::cluster::wire::forward::{
+use rumormq_wire::forward::{
     self, ForwardAck, ForwardPosition, ForwardSkip, ForwardTargetGroups, PublishNumberAndStamp,
     append_small_frame,
 };
-use crate::cluster::wire::{
+use rumormq_wire::{
     ReliableFrameReceiver, ReliableFrameSender, SharedDeliveryReportAck, SharedDeliveryReportOutbox, frame,
     kind,
 };
+use smallvec::SmallVec;
+
+use crate::cluster::network::link_state::LinkQualityGauge;
+use crate::cluster::observe::ForwardCounters;
+use crate::cluster::sites::WaitFor;
 pub use link::{Link, RelayedPeers};
 pub use progress::ForwardStallReason;
 use route::ActiveRelayPath;

@@ -7,14 +7,14 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use parking_lot::RwLock;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::activity::PeriodicWorkSignal;
 use rumormq_router::{PeerIndex, PeerSet};
+use rumormq_stream::{ForwardBudget, ForwardLimits};
 
 use super::newcomers::NewMembersAndGroups;
 use super::peer::{Destinations, Link, Peer};
-use crate::cluster::activity::PeriodicWorkSignal;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::sites::{DEFAULT_SITE, SiteName, WaitFor};
-use crate::cluster::stream::{ForwardBudget, ForwardLimits};
 
 /// The table of peers. Its locks are only held for look-ups.
 #[derive(Debug)]

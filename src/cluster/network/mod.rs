@@ -1,9 +1,9 @@
 //! Carries frames to other nodes, on any network from a LAN to a shared radio channel.
 //!
-//! For example, a replica gives a frame for its keeper to [`ClusterContext`](super::ClusterContext), which queues it for the
+//! For example, a replica gives a frame for its keeper to [`ClusterContext`](crate::cluster::ClusterContext), which queues it for the
 //! keeper's path. `hop` sorts it into a class by its kind, `window` gives that class its turn, and `link` encrypts it.
 //!
-//! Invariant: streams, replicas and handovers learn nothing of the network but a [`PathDelay`], which says how long to wait and
+//! Invariant: streams, replicas and handovers learn nothing of the network but a [`PathDelay`](rumormq_stream::PathDelay), which says how long to wait and
 //! how much to queue. The folder knows neither members nor sessions. `connections`, `paths` and `transport` drive it.
 //!
 //! A module uses only those below it in this table. A test checks that, and the invariant.
@@ -25,5 +25,3 @@ pub mod link;
 pub mod link_state;
 pub mod quic;
 pub mod window;
-
-pub use link_state::PathDelay;

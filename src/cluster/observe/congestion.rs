@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::cluster::wire::BytesByPurpose;
+use rumormq_wire::BytesByPurpose;
 
 /// A ping or a message is late if it waits for this long.
 const CONGESTION_DELAY_THRESHOLD: Duration = Duration::from_millis(500);

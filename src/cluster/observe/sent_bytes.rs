@@ -4,8 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use prometheus::{IntCounter, IntCounterVec};
 use rumormq_machine::socket::PacketCount;
-
-use crate::cluster::wire::{BytesByPurpose, TrafficPurpose};
+use rumormq_wire::{BytesByPurpose, TrafficPurpose};
 
 /// The bytes sent to other nodes, with a counter for each [`TrafficPurpose`]. Clones share the counters.
 #[derive(Clone, Debug)]

@@ -18,18 +18,17 @@ use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use rumormq_machine::{clock, spawn};
+use rumormq_wire::forward::append_skippable;
+use rumormq_wire::kind;
 use serde::{Deserialize, Serialize};
 use serde_bytes::{ByteBuf, Bytes};
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{sleep_until, timeout, timeout_at};
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::membership::Peer;
-use crate::cluster::membership::Standing;
+use crate::cluster::membership::{Peer, Standing};
 use crate::cluster::network::link_state::is_slow;
 use crate::cluster::transport::ClusterTransport;
-use crate::cluster::wire::forward::append_skippable;
-use crate::cluster::wire::kind;
 pub use dispatcher::{PEER_RESPONSE_BYTES_MAX, PeerRequestDispatcher};
 pub use request::{
     InterNodeRequest, NoResponseReason, RequestClass, RequestFormat, decode_response, encode_request,

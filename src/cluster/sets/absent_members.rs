@@ -6,11 +6,10 @@ use rumormq_gossip::{Element, IncarnationId, NodeName};
 use rumormq_machine::clock;
 use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
 use rumormq_storage::backlog::LossReason;
+use rumormq_wire::gossip::{ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET};
 
 use super::claims::Claim;
-use super::interest::{
-    ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET, decode_route_key, is_non_persistent_route,
-};
+use super::interest::{decode_route_key, is_non_persistent_route};
 use super::replication::SetReplication;
 use crate::cluster::context::ClusterContext;
 

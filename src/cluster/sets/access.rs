@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
 use rumormq_machine::clock;
+use rumormq_wire::gossip::ACCESS_CONTROL_SET;
 use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
-use super::interest::ACCESS_CONTROL_SET;
 
 /// Longest time that an operator waits for a change, such as a ban, to reach other nodes.
 const ACCESS_REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);

@@ -6,10 +6,10 @@ use std::time::Instant;
 use rumormq_access::SessionUser;
 use rumormq_gossip::{Entry, IncarnationId, NodeName, Stamp, Winner, Written};
 use rumormq_machine::clock;
+use rumormq_wire::gossip::SESSION_CLAIMS_SET;
 use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
-use super::interest::SESSION_CLAIMS_SET;
 
 /// The content of a claim beside its stamp. The tombstone of a claim that was taken back has it, too.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

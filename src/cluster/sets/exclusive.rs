@@ -6,9 +6,9 @@ use std::time::Instant;
 use rumormq_gossip::Stamp;
 use rumormq_machine::clock;
 use rumormq_mqtt::topic::TopicFilter;
+use rumormq_wire::gossip::EXCLUSIVE_CLAIMS_SET;
 
 use super::ReplicatedSets;
-use super::interest::EXCLUSIVE_CLAIMS_SET;
 
 impl ReplicatedSets {
     /// Claims the filter for a client of this node. Returns `false` and changes nothing if another client of a live

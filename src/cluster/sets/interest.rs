@@ -8,65 +8,18 @@ use std::time::Instant;
 
 use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
-use rumormq_gossip::{Element, Node, Orphans, SetId, SetSpec};
+use rumormq_gossip::{Element, Node, SetId};
 use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
 use rumormq_router::GroupMemberCount;
+use rumormq_wire::gossip::{ROUTES_SET, SITE_DIRECTORY_SET, SITE_LOCAL_ROUTES_SET};
 
-use crate::cluster::wire::gossip::RETAINED_SETS;
-
-/// The replicated set of routes. Its keys are filters as text, with the prefix `$share/NAME/` for shared subscriptions.
-/// Their values are [`GroupMemberCount`]. Those of other routes say whether a session behind them outlives its connection.
-pub const ROUTES_SET: SetId = SetId(0);
-
-/// The owners of sessions. Keys are client identifiers, and the claim with the highest stamp wins. If a node is gone,
-/// its claims are dropped.
-pub const SESSION_CLAIMS_SET: SetId = SetId(1);
-
-/// Retained messages by topic. They stay when the node that wrote them is gone.
-pub const RETAINED_SET: SetId = RETAINED_SETS[0];
-
-/// The owners of exclusive subscriptions. Keys are filters, and values are client identifiers. If a node is gone, its
-/// claims are dropped. The set also has the [connections of users](super::user_connections) with a limit.
-pub const EXCLUSIVE_CLAIMS_SET: SetId = SetId(3);
-
-/// The replicated set of users, bans and other changes by operators. Only the broker interprets its keys and values.
-/// They stay when the node that wrote them is gone.
-pub const ACCESS_CONTROL_SET: SetId = SetId(4);
-
-/// Each node's entry for other sites; see [`sites`](crate::cluster::sites).
-pub const SITE_DIRECTORY_SET: SetId = SetId(5);
-/// Like [`ROUTES_SET`], for topics that stay within their site.
-pub const SITE_LOCAL_ROUTES_SET: SetId = SetId(6);
-/// Like [`RETAINED_SET`], for topics that stay within their site.
-pub const SITE_LOCAL_RETAINED_SET: SetId = RETAINED_SETS[1];
 /// The bit that marks a sequence number as one of a site-local set: `SITE_LOCAL_ROUTES_SET` or `SITE_LOCAL_RETAINED_SET`.
 pub const SITE_LOCAL_SEQUENCE_BIT: u64 = 1 << 63;
-
-/// Each node's links within its site; see [`link_state`](crate::cluster::network::link_state).
-pub const LINK_STATE_SET: SetId = SetId(8);
-
-/// The replicated sets of a cluster, in the order of their [`SetId`]s.
-pub const REPLICATED_SET_SPECS: [SetSpec; 9] = [
-    SetSpec::plain("routes"),
-    SetSpec::stamped("sessions", Orphans::Dropped),
-    SetSpec::stamped("retained", Orphans::Adopted),
-    SetSpec::stamped("exclusive", Orphans::Dropped),
-    SetSpec::stamped("access", Orphans::Adopted),
-    SetSpec::plain("sites"),
-    SetSpec::plain("local_routes"),
-    SetSpec::stamped("local_retained", Orphans::Adopted),
-    SetSpec::plain("links"),
-];
 
 /// Returns whether the status shows a set in which a node has made `seq` changes. The sets from `SITE_DIRECTORY_SET` on are shown
 /// only if they are used.
 pub fn is_set_shown_in_status(set: SetId, seq: u64) -> bool {
     set.0 < SITE_DIRECTORY_SET.0 || seq > 0
-}
-
-/// Returns whether a set is replicated to other sites.
-pub fn crosses_wan_links(set: SetId) -> bool {
-    set.0 <= SITE_DIRECTORY_SET.0
 }
 
 /// The value of a route that is not for a shared subscription: one member.

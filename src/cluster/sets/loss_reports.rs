@@ -9,8 +9,9 @@ use std::time::Instant;
 use rumormq_gossip::{MemberState, Node};
 use rumormq_machine::clock;
 use rumormq_storage::backlog::{LossReport, UnknownLoss};
+use rumormq_wire::gossip::ACCESS_CONTROL_SET;
 
-use super::{ACCESS_CONTROL_SET, ReplicatedSets};
+use super::ReplicatedSets;
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 
 /// The most loss reports of one node, which has one for each incarnation. Further incarnations add to the last report.

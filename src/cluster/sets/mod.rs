@@ -36,22 +36,19 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::{IncarnationId, Node, SetId, Winner};
 use rumormq_machine::clock;
+use rumormq_machine::wakeups::AsyncCondvar;
 use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::forward::ForwardStreams;
+use crate::cluster::delivery::forward::ForwardStreams;
 use crate::cluster::observe::ConvergenceTracker;
 use crate::cluster::transport::ClusterTransport;
-use crate::cluster::wakeups::AsyncCondvar;
 use crate::cluster::wan_link::WanLink;
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, OwnClaimResult, RequestedSessionKind};
 pub use health_watch::ClusterStatusWatcher;
 use interest::SITE_LOCAL_SEQUENCE_BIT;
-pub use interest::{
-    ACCESS_CONTROL_SET, LINK_STATE_SET, REPLICATED_SET_SPECS, RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET,
-    SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET, crosses_wan_links, is_set_shown_in_status,
-};
+pub use interest::is_set_shown_in_status;
 pub(crate) use origins::{PossiblePublishOrigins, PublishOrigins, UnresolvedOrigins};
 pub use replication::{SetReplication, state_label};
 pub use retained::{RetainedWriteOrder, SILENT_RETAINED_REMOVAL_MARK};
@@ -128,7 +125,7 @@ impl ReplicatedSets {
     }
 
     /// Locks the sets, the membership and the link graph for reading. Changes go through
-    /// [`ReplicatedSets::with_replication`](super::Cluster::with_replication). Do not call this while a client is locked.
+    /// [`ReplicatedSets::with_replication`](crate::cluster::Cluster::with_replication). Do not call this while a client is locked.
     pub(super) fn node(&self) -> impl Deref<Target = Node> + '_ {
         MutexGuard::map(self.replication.lock(), |replication| &mut replication.node)
     }

@@ -3,9 +3,10 @@
 use std::time::Instant;
 
 use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_wire::gossip::ROUTES_SET;
 
 use super::ReplicatedSets;
-use super::interest::{ROUTES_SET, SITE_LOCAL_SEQUENCE_BIT};
+use super::interest::SITE_LOCAL_SEQUENCE_BIT;
 use super::replication::WhenSettled;
 
 impl ReplicatedSets {

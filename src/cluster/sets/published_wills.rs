@@ -8,8 +8,9 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
 use rumormq_machine::clock;
+use rumormq_wire::gossip::SESSION_CLAIMS_SET;
 
-use super::{ReplicatedSets, SESSION_CLAIMS_SET};
+use super::ReplicatedSets;
 
 impl ReplicatedSets {
     /// Records for all nodes that a keeper has published the wills of the node `of` that have no persistent session.

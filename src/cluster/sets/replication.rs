@@ -13,26 +13,27 @@ use rumormq_gossip::{
 };
 use rumormq_machine::clock;
 use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_stream::{Receipt, confirm_all};
+use rumormq_wire::forward::append_small_frame;
+use rumormq_wire::gossip::{
+    ACCESS_CONTROL_SET, EXCLUSIVE_CLAIMS_SET, LINK_STATE_SET, REPLICATED_SET_SPECS, RETAINED_SET, ROUTES_SET,
+    SESSION_CLAIMS_SET, SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET, SITE_LOCAL_ROUTES_SET,
+};
+use rumormq_wire::kind;
 use tokio::sync::watch;
 
-use super::interest::{
-    ACCESS_CONTROL_SET, EXCLUSIVE_CLAIMS_SET, LINK_STATE_SET, LocalSubscriberCounts, REPLICATED_SET_SPECS,
-    RETAINED_SET, ROUTES_SET, SESSION_CLAIMS_SET, SITE_DIRECTORY_SET, SITE_LOCAL_RETAINED_SET,
-    SITE_LOCAL_ROUTES_SET, SITE_LOCAL_SEQUENCE_BIT,
-};
+use super::interest::{LocalSubscriberCounts, SITE_LOCAL_SEQUENCE_BIT};
 use super::retained_waiters::RetainedPublishWaiters;
 use super::route_changes::apply_to_routes;
 use super::{ReplicatedSets, SetWatcher};
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::host::{Host, Receipt, RetainedSource, confirm_all};
+use crate::cluster::host::{Host, RetainedSource};
 use crate::cluster::membership::{Link, Peer, Peers};
 use crate::cluster::network::link_state::is_slow;
 use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 use crate::cluster::sites::WaitFor;
-use crate::cluster::wire::forward::append_small_frame;
-use crate::cluster::wire::kind;
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
 /// of peers that did not confirm it in time.

@@ -8,11 +8,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, MemberState, SetId, Stamp, Winner};
 use rumormq_machine::clock;
+use rumormq_stream::{Receipt, confirm_all};
+use rumormq_wire::gossip::{RETAINED_SET, SITE_LOCAL_RETAINED_SET};
 
 use super::ReplicatedSets;
-use super::interest::{RETAINED_SET, SITE_LOCAL_RETAINED_SET, SITE_LOCAL_SEQUENCE_BIT};
+use super::interest::SITE_LOCAL_SEQUENCE_BIT;
 use super::replication::SetReplication;
-use crate::cluster::host::{Host, HybridTime, Receipt, RetainedSource, RetainedWrite, confirm_all};
+use crate::cluster::host::{Host, HybridTime, RetainedSource, RetainedWrite};
 
 /// Marks the tombstone of a retained message that was removed without telling subscribers.
 pub const SILENT_RETAINED_REMOVAL_MARK: &[u8] = b"s";

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use crate::cluster::host::Receipt;
+use rumormq_stream::Receipt;
 
 /// The waiting publishers, by the message's sequence number in the set of retained messages.
 #[derive(Debug, Default)]

@@ -2,9 +2,9 @@
 
 use rumormq_gossip::{Config, Incarnation, IncarnationId, Node, NodeName};
 use rumormq_machine::clock;
+use rumormq_wire::gossip::{REPLICATED_SET_SPECS, ROUTES_SET};
 
 use super::ReplicatedSets;
-use super::interest::{REPLICATED_SET_SPECS, ROUTES_SET};
 
 impl ReplicatedSets {
     /// Adds a peer with this name and merges its routes. No messages are sent to it.

@@ -4,10 +4,10 @@ use std::collections::HashSet;
 
 use rumormq_gossip::{Change, IncarnationId};
 use rumormq_router::{PeerGroupMembers, PeerIndex};
+use rumormq_wire::node_name_hash;
 
 use super::interest::{decode_member_count, decode_route_key};
 use crate::cluster::host::Host;
-use crate::cluster::wire::node_name_hash;
 
 /// Most routes that are added together. The router is faster with many, and these take about 1 MiB meanwhile.
 const ROUTE_INSERT_BATCH_MAX: usize = 16_384;

@@ -9,9 +9,10 @@ use rumormq_gossip::{
 };
 use rumormq_machine::clock;
 use rumormq_router::PeerIndex;
+use rumormq_wire::gossip::{ROUTES_SET, SITE_LOCAL_ROUTES_SET};
 
 use super::ReplicatedSets;
-use super::interest::{ROUTES_SET, SITE_LOCAL_ROUTES_SET, shared_route_member_count};
+use super::interest::shared_route_member_count;
 
 /// The cluster as this node sees it at one moment.
 #[derive(Clone, Debug)]

@@ -6,9 +6,9 @@ use std::time::Instant;
 
 use rumormq_gossip::{IncarnationId, NodeName, SetId};
 use rumormq_machine::clock;
+use rumormq_wire::gossip::{ACCESS_CONTROL_SET, ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET};
 
 use super::ReplicatedSets;
-use super::interest::{ACCESS_CONTROL_SET, ROUTES_SET, SESSION_CLAIMS_SET, SITE_LOCAL_ROUTES_SET};
 
 impl ReplicatedSets {
     /// Returns whether an incarnation is a member, and this node has its routes up to the sequence number `routes`.

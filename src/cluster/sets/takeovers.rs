@@ -6,8 +6,9 @@ use std::time::Instant;
 
 use rumormq_custody::{IncarnationEnd, IncarnationEvidence, ReplicationEndReason};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_wire::gossip::ACCESS_CONTROL_SET;
 
-use super::{ACCESS_CONTROL_SET, ReplicatedSets};
+use super::ReplicatedSets;
 
 /// The prefix of the key under which keepers record that they have taken over a node's replicas. The node's name
 /// follows.

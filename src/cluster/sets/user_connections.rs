@@ -6,9 +6,9 @@ use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
 use rumormq_machine::clock;
+use rumormq_wire::gossip::EXCLUSIVE_CLAIMS_SET;
 
 use super::ReplicatedSets;
-use super::interest::EXCLUSIVE_CLAIMS_SET;
 
 /// The node of each claimed connection, by user and by client identifier.
 #[derive(Debug, Default)]

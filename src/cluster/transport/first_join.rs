@@ -19,12 +19,12 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use rumormq_gossip::{Node, NodeName, SetId};
 use rumormq_machine::{clock, socket};
+use rumormq_wire::JOIN_PROGRESS_KEY;
 
 use super::ClusterTransport;
 use super::life::STARTUP_MEMBER_LINKS_TIMEOUT;
 use crate::cluster::membership::JoinProgress;
 use crate::cluster::network::addresses::MDNS_SEED;
-use crate::cluster::wire::JOIN_PROGRESS_KEY;
 
 /// The time between two lookups of the seeds' names.
 const SEED_LOOKUP_EVERY: Duration = Duration::from_secs(1);

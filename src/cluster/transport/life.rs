@@ -7,17 +7,18 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::ProgressDeadline;
 use rumormq_gossip::chitchat::{ApplicationLinks, Datagrams, Membership, MembershipConfig, StartError};
 use rumormq_gossip::{IncarnationId, LinkState, MemberState, MemberStatus, Node, SetId};
+use rumormq_machine::clock;
 use rumormq_machine::spawn;
+use rumormq_wire::{NODE_STATUS_DRAINING, NODE_STATUS_KEY, frame, kind};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 use super::ClusterTransport;
 use crate::cluster::membership::Observations;
 use crate::cluster::sites::DEFAULT_SITE;
-use crate::cluster::wakeups::wait_unless_stalled;
-use crate::cluster::wire::{NODE_STATUS_DRAINING, NODE_STATUS_KEY, frame, kind};
 
 /// If no seed has answered after this time, the log says that the node goes on trying.
 const LOG_SILENT_SEEDS_AFTER: Duration = Duration::from_secs(1);
@@ -369,4 +370,27 @@ impl ClusterTransport {
     pub fn announce_drain(&self) {
         self.announce(NODE_STATUS_KEY, NODE_STATUS_DRAINING.to_owned());
     }
+}
+
+/// Waits for `event`, but gives up if the remaining work, which `left` returns, makes no progress for `stall`. Returns
+/// whether the event has come.
+async fn wait_unless_stalled<K: Ord, L: IntoIterator<Item = (K, u64)>>(
+    stall: Duration,
+    left: impl Fn() -> L,
+    event: impl Future,
+) -> bool {
+    let (mut patience, mut event) =
+        (ProgressDeadline::new(clock::now() + stall, stall), std::pin::pin!(event));
+    while tokio::time::timeout_at(
+        clock::timer(patience.deadline().min(clock::now() + stall / 10)),
+        &mut event,
+    )
+    .await
+    .is_err()
+    {
+        if !patience.lasts(left(), clock::now()) {
+            return false;
+        }
+    }
+    true
 }

@@ -8,13 +8,13 @@ use std::time::Instant;
 use parking_lot::{Mutex, MutexGuard};
 use rumormq_gossip::IncarnationId;
 use rumormq_gossip::chitchat::{Datagrams, Observation};
+use rumormq_wire::{LISTEN_ADDRESSES_KEY, MEMBER_NAT_ADDRESSES_KEY};
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::network::addresses::{
     AddressBook, GossipAddressRedirects, GossipSocket, listening_at, read_addresses, write_addresses,
 };
 use crate::cluster::network::link::{AdvertisedAddresses, LinkHello};
-use crate::cluster::wire::{LISTEN_ADDRESSES_KEY, MEMBER_NAT_ADDRESSES_KEY};
 
 /// Tracks the current addresses of this node and of its members, and redirects gossip to them.
 pub struct NodeAddressTracker {

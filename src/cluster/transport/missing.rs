@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::NodeName;
 use rumormq_storage::store::MemberDiscoveryHints;
+use rumormq_wire::MEMBER_NAT_ADDRESSES_KEY;
 
 use super::ClusterTransport;
 use crate::cluster::network::link::LinkHello;
-use crate::cluster::wire::MEMBER_NAT_ADDRESSES_KEY;
 
 /// The time after which two nodes behind NAT are assumed to have tried each other's public addresses.
 const NAT_TRAVERSAL_TIMEOUT: Duration = Duration::from_secs(15);

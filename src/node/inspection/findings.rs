@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
+use rumormq_wire::TrafficPurpose;
 
 use super::overview::ComparedSettings;
 use super::queues;
@@ -19,7 +20,6 @@ use crate::admin::view::{
 use crate::broker::{ClusterConfigRevision, UnrevokedEdge};
 use crate::cluster::membership::ForwardStallReason;
 use crate::cluster::sites::SiteName;
-use crate::cluster::wire::TrafficPurpose;
 use crate::node::members::names::{NAMES_PER_SENTENCE_MAX, join_names};
 
 /// The age from which messages between live nodes are late, in seconds.

@@ -1,8 +1,9 @@
 //! Metrics of how far this node has the data that others have written.
 
+use rumormq_wire::gossip::ROUTES_SET;
+
 use super::page::MetricsPage;
 use crate::cluster::ClusterStatus;
-use crate::cluster::sets::ROUTES_SET;
 
 impl MetricsPage {
     pub fn add_convergence_metrics(&mut self, snapshot: &ClusterStatus) {

@@ -8,8 +8,9 @@ use rumormq_custody::saver::{
     BatchChangesForKeeper, DeferredChanges, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState,
     SaveProgress, SaveTracker, SyncPolicy,
 };
-use rumormq_machine::clock::InstantWallConverter;
-use rumormq_machine::{clock, spawn};
+use rumormq_machine::activity::{PeriodicWorkWatch, report_missed_wakeup};
+use rumormq_machine::clock::{self, InstantWallConverter};
+use rumormq_machine::{spawn, wakeups};
 use rumormq_storage::store::StoreChanges;
 use tokio::sync::{mpsc, oneshot};
 
@@ -19,10 +20,9 @@ use crate::broker::{
     AfterSaveActions, Broker, CollectedSaveBatch, ReplicaFullSync, SaveBatchWaiters,
     append_body_blocks_for_keeper, as_delivery_progress, encode_changes_for_keeper,
 };
-use crate::cluster::activity::{PeriodicWorkWatch, report_missed_wakeup};
+use crate::cluster::Cluster;
+use crate::cluster::custody::replicas::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
 use crate::cluster::observe::LongWorkKind;
-use crate::cluster::replicas::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
-use crate::cluster::{Cluster, wakeups};
 
 /// The time between two syncs of the data directory. Changes for which nothing waits are collected before each.
 const DATA_DIR_SYNC_EVERY: Duration = Duration::from_millis(50);

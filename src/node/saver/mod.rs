@@ -25,7 +25,7 @@ use super::budget::with_default_disk_budget;
 use super::configuration::ConfigApplier;
 use crate::broker::Broker;
 use crate::cluster::Cluster;
-use crate::cluster::replicas::ReplicaScope;
+use crate::cluster::custody::replicas::ReplicaScope;
 use disk::DiskWriter;
 use driver::PersistenceDriver;
 pub(super) use unsynced_mark::UnsyncedMark;

@@ -8,9 +8,9 @@ use rumormq::cluster::network::link::{
     AdvertisedAddresses, LinkHello, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator,
     SUPPORTED_PROTOCOLS, SecureChannel, prologue,
 };
-use rumormq::cluster::wire::{frame, kind};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_wire::{frame, kind};
 use support::client::Q1;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits};
 

@@ -15,9 +15,9 @@ use rumormq::cluster::network::link::{
     AdvertisedAddresses, LinkError, LinkHello, LinkSecurityPreamble, ProtocolRange, SUPPORTED_PROTOCOLS,
 };
 use rumormq::cluster::network::link_state::FAST;
-use rumormq::cluster::wire::{frame, kind};
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_wire::{frame, kind};
 use serde_json::json;
 use support::client::{Client, Q0, Q1, Q2, ack, lasting, options, publish};
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits};

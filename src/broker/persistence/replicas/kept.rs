@@ -12,6 +12,7 @@ use rumormq_custody::{ReplicaMetadata, ReplicaNumber, ReplicaSummary, ReplicaTak
 use rumormq_gossip::IncarnationId;
 use rumormq_storage::backlog::{BlockRef, BlockStore};
 use rumormq_storage::store::{PackedMap, StateFile, StoreChanges, StoreError, StoreKey, StoreTable};
+use rumormq_wire::origin_id_of;
 
 use super::replica::{FLAG_KEY_ON_DISK, HeldNodeReplica, replica_entry_key};
 use super::{
@@ -21,9 +22,7 @@ use super::{
 use crate::broker::persistence::batches::LAST_SAVED_BATCH_TABLE;
 use crate::broker::persistence::entries::{decode_number_key, write};
 use crate::broker::persistence::wills::WILLS_TABLE;
-use crate::cluster::host::MalformedSession;
-use crate::cluster::host::ReplicatedSession;
-use crate::cluster::origin_id_of;
+use crate::cluster::host::{MalformedSession, ReplicatedSession};
 
 /// How many bytes of other nodes' replicas this node passes on to its own keeper with one batch.
 const REPLICA_RELAY_BYTES_PER_BATCH: usize = 1 << 20;

@@ -33,7 +33,7 @@ use super::sessions::{
 use super::shares::{GROUP_MESSAGES_TABLE, PAGED_GROUP_MESSAGES_TABLE};
 use super::wills::{SavedWill, WILLS_TABLE};
 use crate::broker::record::SessionSnapshotHeader;
-use crate::cluster::replicas::ReplicaScope;
+use crate::cluster::custody::replicas::ReplicaScope;
 pub use kept::HeldReplicas;
 pub(in crate::broker) use kept::HeldReplicasLock;
 

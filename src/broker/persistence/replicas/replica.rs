@@ -31,8 +31,7 @@ use crate::broker::persistence::sessions::{
 };
 use crate::broker::persistence::shares::PAGED_GROUP_MESSAGES_TABLE;
 use crate::broker::persistence::stored_session::{StoredSession, StoredSessionQueueEntry};
-use crate::broker::record::SessionRecordSnapshot;
-use crate::broker::record::{SessionSnapshot, SessionSnapshotHeader};
+use crate::broker::record::{SessionRecordSnapshot, SessionSnapshot, SessionSnapshotHeader};
 
 /// The replica of another node: that node's store entries, with an index of its sessions.
 #[derive(Debug)]
@@ -79,7 +78,7 @@ pub fn is_history_run_key(key: &[u8]) -> bool {
     let backlog = key.strip_prefix(&[const { replicated_table_index(PAGED_GROUP_MESSAGES_TABLE) }]);
     backlog
         .and_then(|it| postcard::from_bytes::<&str>(it).ok())
-        .is_some_and(crate::cluster::shared::BacklogKey::is_history_key)
+        .is_some_and(crate::cluster::delivery::shared::BacklogKey::is_history_key)
 }
 
 impl HeldNodeReplica {

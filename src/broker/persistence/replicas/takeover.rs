@@ -11,6 +11,8 @@ use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 use rumormq_machine::clock::InstantWallConverter;
 use rumormq_mqtt::message::PortableMessage;
 use rumormq_session::image::MovedMessageAcceptor;
+use rumormq_stream::ForwardStreamSnapshot;
+use rumormq_wire::custody::PublishedWill;
 
 use super::PUBLISHED_WILLS_TABLE;
 use super::kept::HeldReplicas;
@@ -29,10 +31,8 @@ use crate::broker::persistence::shares::{
 use crate::broker::persistence::wills::{SavedWill, WILLS_TABLE};
 use crate::broker::persistence::{BrokerStorage, DELAYED_MESSAGES_TABLE};
 use crate::broker::record::PendingWill;
-use crate::cluster::forward::ForwardStreamId;
-use crate::cluster::shared::NamedBacklogs;
-use crate::cluster::stream::ForwardStreamSnapshot;
-use crate::cluster::wire::custody::PublishedWill;
+use crate::cluster::delivery::forward::ForwardStreamId;
+use crate::cluster::delivery::shared::NamedBacklogs;
 
 impl BrokerStorage {
     /// Takes over the messages that a replica's node had still to forward to other nodes. See

@@ -1,12 +1,12 @@
-//! The [letters](crate::cluster::wire::ReliableFrameSender) to and from a peer: numbered frames that are repeated until
+//! The [letters](rumormq_wire::ReliableFrameSender) to and from a peer: numbered frames that are repeated until
 //! confirmed.
 
 use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
+use rumormq_wire::ReliableFrameHead;
 
 use super::{PEER_QUEUE_BYTES_MAX, Peer, PeerState};
-use crate::cluster::wire::ReliableFrameHead;
 
 impl Peer {
     /// Like [`Peer::send`], but the frame is kept until the peer confirms it, and is sent again if the path loses it.

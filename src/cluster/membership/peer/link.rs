@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::pki::revocation::CertificateId;
 use rumormq_machine::socket::PacketCount;
+use rumormq_wire::relay::RoutedHead;
 use tokio::sync::Notify;
 
 use super::Peer;
@@ -18,7 +19,6 @@ use crate::cluster::network::link_state::{FAST, LinkLivenessProof, LinkTransport
 use crate::cluster::network::quic::QuicTimers;
 use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{LinkCongestionDetector, SentByteCounters, TcpWireMeter};
-use crate::cluster::wire::relay::RoutedHead;
 
 /// A link counts as congested if pings queue for longer than this, and for this long after a read ends within a frame.
 const LINK_CONGESTION_THRESHOLD: Duration = Duration::from_millis(600);

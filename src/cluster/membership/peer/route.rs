@@ -10,16 +10,16 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_stream::{PathDelay, confirm_all};
+use rumormq_wire::forward::append_small_frame;
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::kind;
+use rumormq_wire::relay::{RoutedHead, StreamPositionReply, StreamPositionRequest};
 
 use super::link::Link;
 use super::{Peer, PeerState};
-use crate::cluster::host::confirm_all;
-use crate::cluster::network::link_state::{PathDelay, PathStatus};
+use crate::cluster::network::link_state::PathStatus;
 use crate::cluster::sites::SiteStreamPacer;
-use crate::cluster::wire::forward::append_small_frame;
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::kind;
-use crate::cluster::wire::relay::{RoutedHead, StreamPositionReply, StreamPositionRequest};
 
 /// The peer is asked again for its position if nothing comes back for this time, besides the measured delays. The time
 /// doubles with each further question, [`POSITION_TIMEOUT_DOUBLINGS_MAX`] times.
@@ -314,8 +314,9 @@ fn copy_handover_and_goodbye_frames(mut queue: &[u8], to: &mut Vec<u8>) {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_wire::frame;
+
     use super::*;
-    use crate::cluster::wire::frame;
 
     #[test]
     fn frames_that_no_stream_repeats_move_to_the_next_way() {

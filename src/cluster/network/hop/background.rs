@@ -3,12 +3,12 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::gossip::is_retained_delta;
 
 use super::queue::QueuedFrame;
 use super::records::HopRecordEncoder;
 use crate::cluster::network::window::PACKET_PAYLOAD_BYTES;
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::gossip::is_retained_delta;
 
 /// With this many waiting bytes, further frames travel with the publishes, whose queue holds their sender back.
 const BACKGROUND_BYTES_MAX: usize = 4 << 20;

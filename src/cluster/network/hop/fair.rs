@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use rumormq_storage::backlog::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages};
+use rumormq_wire::forward::{forward_without_message, is_later_forward, replaceable_topic};
+use rumormq_wire::origin_id_of;
 
 use super::queue::QueuedFrame;
-use crate::cluster::wire::forward::{forward_without_message, is_later_forward, replaceable_topic};
-use crate::cluster::wire::origin_id_of;
 
 /// The bytes that one origin may send in a round. Routed messages with QoS 0 have a share of their own.
 const FAIR_QUEUE_QUANTUM_BYTES: isize = 8 << 10;

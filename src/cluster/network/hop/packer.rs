@@ -4,12 +4,13 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_wire::frame::{self, LinkFrame};
+use rumormq_wire::relay::RoutedHead;
+use rumormq_wire::{BytesByPurpose, TrafficPurpose, kind};
+
 use super::queue::QueuedFrame;
 use super::records::HopRecordEncoder;
 use super::streams::NON_URGENT_WRITE_BYTES_MAX;
-use crate::cluster::wire::frame::{self, LinkFrame};
-use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 
 /// The most bytes of records in one frame. A record may go on in the next frame.
 const RECORD_BYTES_PER_FRAME_MAX: usize = 256 << 10;

@@ -6,14 +6,14 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use rumormq_storage::backlog::LatestOnlyTopics;
+use rumormq_wire::forward::{age_forward, is_urgent_at_most_once};
+use rumormq_wire::frame::LinkFrame;
+use rumormq_wire::gossip::is_retained_delta;
+use rumormq_wire::kind;
+use rumormq_wire::relay::RoutedHead;
 
 use super::fair::FairQueue;
 use super::records::WanControl;
-use crate::cluster::wire::forward::{age_forward, is_urgent_at_most_once};
-use crate::cluster::wire::frame::LinkFrame;
-use crate::cluster::wire::gossip::is_retained_delta;
-use crate::cluster::wire::kind;
-use crate::cluster::wire::relay::RoutedHead;
 
 /// The most bytes in the queue of a hop; the next constant limits QoS 0 within that. Origins keep far fewer QoS 1 and 2
 /// messages in flight, and resend dropped ones.

@@ -8,12 +8,12 @@ use std::sync::Arc;
 use bytes::Bytes;
 use rumormq_gossip::Message;
 use rumormq_machine::FastHasher;
+use rumormq_wire::frame::{self, LinkFrame};
+use rumormq_wire::relay::RoutedHead;
+use rumormq_wire::{BytesByPurpose, TrafficPurpose, kind};
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::network::link::MalformedWanFrame;
-use crate::cluster::wire::frame::{self, LinkFrame};
-use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{BytesByPurpose, TrafficPurpose, kind};
 
 /// The size of the cache of recent messages, in bytes. The newest message is always cached, whatever its size.
 const RECENT_MESSAGE_CACHE_BYTES: usize = 2 << 20;

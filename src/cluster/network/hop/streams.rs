@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::Message;
+use rumormq_wire::BytesByPurpose;
 
 use super::background::BackgroundStream;
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
@@ -13,7 +14,6 @@ use super::queue::{HopDrops, HopQueue, QueuedFrame};
 use super::records::{HopDecoderOutput, HopRecordDecoder, HopRecordEncoder, WanControl};
 use crate::cluster::network::link::MalformedWanFrame;
 use crate::cluster::network::window::{FULL_WRITE_BYTES_MIN, SendClass, SendGrant};
-use crate::cluster::wire::BytesByPurpose;
 
 /// The lowest and highest limit on the bytes that one write takes from a non-urgent stream. Small writes matter because
 /// urgent records wait for the write in progress.

@@ -2,11 +2,18 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use proptest::collection::vec;
+use proptest::prelude::*;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use rumormq_mqtt::codec::packet::{PropertySet, QoS};
 use rumormq_mqtt::message::ApplicationMessage;
 use rumormq_mqtt::topic::{Topic, TopicFilter};
 use rumormq_storage::backlog::LatestOnlyTopics;
+use rumormq_wire::forward::{
+    self, ForwardPosition, ForwardSkip, PublishNumberAndStamp, append_forward_frame,
+};
+use rumormq_wire::gossip::{DELTA, RETAINED_SETS};
+use rumormq_wire::relay::RoutedHead;
+use rumormq_wire::{frame, kind};
 
 use super::chunks::{CompressionWindow, LinkStreamDemultiplexer, LinkStreamMultiplexer};
 use super::records::HopRecordEncoder;
@@ -15,14 +22,6 @@ use super::{
     SlowHopReader, SlowHopWriter,
 };
 use crate::cluster::network::link::MalformedWanFrame;
-use crate::cluster::wire::forward::{
-    self, ForwardPosition, ForwardSkip, PublishNumberAndStamp, append_forward_frame,
-};
-use crate::cluster::wire::gossip::{DELTA, RETAINED_SETS};
-use crate::cluster::wire::relay::RoutedHead;
-use crate::cluster::wire::{frame, kind};
-
-use proptest::prelude::*;
 
 fn way(from: u8, to: u8) -> Arc<RoutedHead> {
     let incarnation_id = |it| IncarnationId {

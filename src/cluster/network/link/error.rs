@@ -3,11 +3,11 @@
 use std::io;
 
 use rumormq_gossip::{IncarnationId, MessageError};
+use rumormq_wire::forward::MalformedForward;
+use rumormq_wire::frame::{FrameError, LinkFrame};
 
 use super::handshake::HandshakeError;
 use super::secure::SecureChannelError;
-use crate::cluster::wire::forward::MalformedForward;
-use crate::cluster::wire::frame::{FrameError, LinkFrame};
 
 /// The reason why a link ended.
 #[derive(Debug, thiserror::Error)]

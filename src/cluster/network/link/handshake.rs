@@ -7,6 +7,8 @@ use bytes::BytesMut;
 use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::LinkPsk;
 use rumormq_machine::pki::revocation::CertificateId;
+use rumormq_wire::frame::{self, FrameError, LinkFrame};
+use rumormq_wire::kind;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio_rustls::rustls;
 
@@ -18,8 +20,6 @@ use super::secure::{
     SecureChannelError, respond_to_noise_handshake,
 };
 use super::tls::{LinkStream, LinkTls};
-use crate::cluster::wire::frame::{self, FrameError, LinkFrame};
-use crate::cluster::wire::kind;
 
 /// The credentials that both ends must have in common.
 #[derive(Clone)]

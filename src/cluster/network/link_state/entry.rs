@@ -2,19 +2,21 @@
 //! network causes no updates.
 
 use std::collections::BTreeMap;
-use std::ops::Add;
 use std::time::Duration;
 
 use rumormq_gossip::probe::NetworkConditions;
+use rumormq_stream::PathDelay;
 use serde::{Deserialize, Serialize};
 
 /// The cost of a hop without delay and loss, in milliseconds of round trip. It is high, because a node in between is
 /// one more that can fail.
 const HOP_BASE_COST_MS: u64 = 100;
+/// The time for which a frame may wait for its turn on a network that has been full lately.
+const SEND_WINDOW_STALL: Duration = Duration::from_secs(10);
 /// The least time in which a transport notices and repairs a lost packet, besides the round trip.
 const PACKET_LOSS_RECOVERY_MIN: Duration = Duration::from_millis(10);
 
-/// The links of one node, by the [numbers](crate::cluster::wire::origin_id_of) of their other ends.
+/// The links of one node, by the [numbers](rumormq_wire::origin_id_of) of their other ends.
 pub type LinkEntries = BTreeMap<u64, PublishedLinkQuality>;
 
 /// The quality of a link, as one of its ends publishes it so that all nodes can compute paths.
@@ -41,24 +43,6 @@ pub enum LinkGrade {
     Shaky,
     /// The link is open, and its pings get no answer. It may be only slow, so it is used if nothing else is left.
     Silent,
-}
-
-/// The time for which a frame may wait for its turn on a network that has been full lately.
-const SEND_WINDOW_STALL: Duration = Duration::from_secs(10);
-/// The bytes that one sender may queue there, and the round trip for which it may queue as many more.
-const SEND_WINDOW_BURST: (usize, Duration) = (4800, Duration::from_millis(250));
-
-/// The time that a request and its response take on a path.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct PathDelay {
-    /// The round trip if no packet is lost.
-    pub round_trip: Duration,
-    /// The extra time that retransmitting lost packets often takes.
-    pub repair: Duration,
-    /// The extra time spent in the queues of a congested network.
-    pub queue: Duration,
-    /// The time for which the send window may hold a frame back while the path works.
-    pub stall: Duration,
 }
 
 impl PublishedLinkQuality {
@@ -122,45 +106,11 @@ impl PublishedLinkQuality {
     }
 }
 
-impl PathDelay {
-    /// Returns the delay of this path within a network.
-    pub fn within(self, network: NetworkConditions) -> PathDelay {
-        PathDelay {
-            queue: if network.is_network_congested() { network.queueing } else { Duration::ZERO },
-            stall: if network.is_thin { SEND_WINDOW_STALL } else { Duration::ZERO },
-            ..self
-        }
-    }
-
-    /// Returns whether a large transfer may take long.
-    pub fn may_have_low_bandwidth(self) -> bool {
-        !self.stall.is_zero() || self.round_trip >= super::loss::FAST
-    }
-
-    /// Returns the bytes that one sender may queue without holding up the others of its class.
-    pub fn burst_bytes(self) -> usize {
-        let (bytes, round_trip) = SEND_WINDOW_BURST;
-        match self.stall {
-            Duration::ZERO => usize::MAX,
-            _ => bytes * (1 + self.round_trip.div_duration_f64(round_trip) as usize),
-        }
-    }
-
-    /// Returns the time for which to wait for an answer.
-    pub fn total(self) -> Duration {
-        self.round_trip + self.repair + self.queue
-    }
-}
-
-impl Add for PathDelay {
-    type Output = PathDelay;
-
-    fn add(self, other: PathDelay) -> PathDelay {
-        PathDelay {
-            round_trip: self.round_trip + other.round_trip,
-            repair: self.repair + other.repair,
-            queue: self.queue + other.queue,
-            stall: self.stall.max(other.stall),
-        }
+/// Returns the delay of a path within a network.
+pub fn delay_within(delay: PathDelay, network: NetworkConditions) -> PathDelay {
+    PathDelay {
+        queue: if network.is_network_congested() { network.queueing } else { Duration::ZERO },
+        stall: if network.is_thin { SEND_WINDOW_STALL } else { Duration::ZERO },
+        ..delay
     }
 }

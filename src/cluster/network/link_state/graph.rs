@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BinaryHeap};
 use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
+use rumormq_stream::PathDelay;
 
-use super::entry::{LinkEntries, LinkGrade, PathDelay, PublishedLinkQuality};
+use super::entry::{LinkEntries, LinkGrade, PublishedLinkQuality};
 
-/// The published links. Nodes are known by their [numbers](crate::cluster::wire::origin_id_of), so each incarnation counts
+/// The published links. Nodes are known by their [numbers](rumormq_wire::origin_id_of), so each incarnation counts
 /// as another node.
 #[derive(Debug, Default)]
 pub struct LinkStateGraph(BTreeMap<u64, (NodeName, LinkEntries)>);

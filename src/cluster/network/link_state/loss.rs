@@ -18,7 +18,7 @@ pub(super) const CLEAR_LOSSY_MARK_AFTER: Duration = Duration::from_secs(60);
 
 /// A network with a longer round trip counts as slow, and may have little bandwidth. There, a detour or a new
 /// connection needs stronger evidence of loss.
-pub const FAST: Duration = Duration::from_millis(15);
+pub const FAST: Duration = rumormq_stream::PathDelay::LAN_ROUND_TRIP_MAX;
 /// While at least this share of probes is lost, the loss estimate of an idle link on a slow network does not fade.
 const LOSSY_NETWORK_PROBE_LOSS_MIN: f64 = 0.02;
 

@@ -32,7 +32,7 @@ use std::time::Duration;
 use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
 
-pub use entry::{LinkEntries, PathDelay, PublishedLinkQuality};
+pub use entry::{LinkEntries, PublishedLinkQuality, delay_within};
 pub use gauge::{LinkLivenessProof, LinkMeasurements, LinkQualityGauge};
 pub use graph::{LinkStateGraph, Path};
 pub use loss::{FAST, is_slow};

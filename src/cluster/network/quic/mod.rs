@@ -33,12 +33,12 @@ use prometheus::IntCounter;
 use quinn::{ClientConfig, Endpoint, RecvStream, SendStream, TokioRuntime, VarInt};
 use rumormq_gossip::chitchat::Datagrams;
 use rumormq_machine::socket::{DatagramSocket, PacketCount, SentPackets};
+use rumormq_machine::wakeups::wait_while;
 use rumormq_machine::{clock, spawn};
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 use crate::cluster::network::link_state::UNMEASURED_PATH_ROUND_TRIP;
-use crate::cluster::wakeups::wait_while;
 #[cfg(any(test, fuzzing))]
 pub(crate) use port::fuzz;
 use port::{QuicAddressPermit, QuicAndGossipSocket, SharedRepeatSpacing};

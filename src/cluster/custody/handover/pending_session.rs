@@ -1,0 +1,148 @@
+//! Connections that wait for their sessions, which come from other nodes.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use rumormq_gossip::{Stamp, Written};
+use rumormq_wire::handover::HandoverMessage;
+use tokio::sync::watch;
+
+use super::Handovers;
+use crate::cluster::membership::Peer;
+use crate::cluster::sets::{Claim, OwnClaimResult, RequestedSessionKind};
+
+/// The error for a connection whose client has opened a newer one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ConnectionSuperseded;
+
+/// A connection's wait for its session.
+pub struct PendingSession {
+    handovers: Arc<Handovers>,
+    id: Box<str>,
+    waiter: u64,
+    finished: watch::Receiver<bool>,
+}
+
+impl PendingSession {
+    /// Waits until the session is here, or until this node stops looking for it.
+    pub async fn wait(&mut self) -> Result<(), ConnectionSuperseded> {
+        let _ = self.finished.wait_for(|finished| *finished).await;
+        let is_last = self.handovers.arrivals.is_last(&self.id, self.waiter);
+        match is_last && self.handovers.sets.owner_elsewhere(&self.id).is_none() {
+            true => Ok(()),
+            false => Err(ConnectionSuperseded),
+        }
+    }
+}
+
+impl Drop for PendingSession {
+    fn drop(&mut self) {
+        self.handovers.forget_unawaited_fetch(&self.id, Some(self.waiter));
+    }
+}
+
+impl Handovers {
+    /// Returns a future for the permit to [ask for a session](Cluster::ask_for_session), if another node of this site
+    /// owns it. A move over a WAN link needs no permit: it mostly waits, and would hold one for long.
+    pub fn move_permit(
+        self: &Arc<Self>,
+        id: &str,
+    ) -> Option<impl Future<Output = impl Send + use<>> + use<>> {
+        let owner = self.sets.owner_elsewhere(id)?.owner;
+        let (handovers, is_near) = (self.clone(), !self.context.is_far(&owner.name));
+        let delay =
+            move || handovers.context.peers.find(&owner.name).map(|it| it.delay()).unwrap_or_default();
+        is_near.then(|| self.moves.clone().acquire(delay))
+    }
+
+    /// Fetches a client's session from any node, for a connection that resumes it. With `discard`, only the end of the
+    /// session is awaited, so that nothing of the client's old connection, above all its will, comes after the new one.
+    /// Returns `None` if only this node can have the session, or if no other node is known to have the session to
+    /// discard.
+    pub fn ask_for_session(
+        self: &Arc<Self>,
+        id: &str,
+        wanted: RequestedSessionKind,
+        now: Instant,
+    ) -> Option<PendingSession> {
+        let discard = wanted.discard;
+
+        // A node that stops still hands its sessions over.
+        let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it));
+        let is_alone = !self.context.peers.all().iter().any(|peer| peer.is_reachable() || answers(peer));
+        // The replica is tried after reachability was checked. So a node that fails just now is either asked, or its
+        // replica is used.
+        if !discard {
+            self.revive(id);
+        }
+        if is_alone {
+            return None;
+        }
+        let is_elsewhere =
+            || self.sets.owner_elsewhere(id).is_some_and(|claim| self.context.has_way_to(&claim.owner));
+        if discard && !self.arrivals.is_awaited(id) && !is_elsewhere() {
+            return None;
+        }
+        let waiter = self.context.number();
+        let has_begun = self.arrivals.claim(id).is_some();
+        let is_own = self.sets.session_owner(id).is_some_and(|claim| claim.owner == self.context.me());
+        if !has_begun && is_own && self.context.host.session_claim(id).is_some() {
+            return None;
+        }
+        let claim = || self.sets.write_claim(id, wanted, true, Stamp::default(), now);
+        // A new session may be in a replica here before its claim has arrived. Then the replica tells which node to
+        // ask.
+        let replicas =
+            (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.replicated(id));
+        let holder =
+            replicas.into_iter().flatten().find_map(|replicated| replicated.nodes.into_iter().next());
+        let finished = self.begin_session_fetch(
+            id,
+            Some(waiter),
+            discard,
+            holder.filter(|it| *it != self.context.me()),
+            claim,
+            now,
+        );
+        Some(PendingSession { handovers: self.clone(), id: id.into(), waiter, finished })
+    }
+
+    /// Makes this node the owner of a session that it has already, or that no other node needs to be asked for.
+    /// The claim is not older than `own`, with which the session is here.
+    pub fn claim_session(
+        &self,
+        id: &str,
+        wanted: RequestedSessionKind,
+        own: Stamp,
+        now: Instant,
+    ) -> OwnClaimResult {
+        let (me, discard) = (self.context.me(), wanted.discard);
+        let fetched = self.arrivals.take_claim(id, discard);
+        let is_valid = |claimed: &OwnClaimResult| {
+            let names_user = |it: &Claim| wanted.user.is_none() || it.value.user == wanted.user;
+            claimed.stamp >= own
+                && self.sets.session_owner(id).is_some_and(|it| it.stamp != claimed.stamp || names_user(&it))
+        };
+        // Reuses the claim made for the fetch, unless the fetched session has ended, or now has another user.
+        fetched.filter(is_valid).unwrap_or_else(|| {
+            let Written { stamp, replaced, .. } = self.sets.write_claim(id, wanted, false, own, now);
+            let is_elsewhere = !discard && replaced.is_some_and(|winner| winner.replica != me);
+            let expects_stale_session = is_elsewhere || fetched.is_some_and(|it| it.expects_stale_session);
+            OwnClaimResult { stamp, expects_stale_session }
+        })
+    }
+
+    /// Offers a session to the node that has claimed it, if there is a later claim than `own`. Called when a session is
+    /// here that was not when the claim arrived: the session is new, or this node has a replica of it, which the
+    /// handover [continues](crate::cluster::host::ReplicaHost::revive).
+    pub fn offer_to_owner(&self, id: &str, own: Stamp) {
+        if let Some(claim) = self.sets.owner_elsewhere(id)
+            && self.begin_session_send(id)
+            && !claim.discards(own)
+        {
+            let offer = self.context.number();
+            let holding = HandoverMessage::Holding { id: id.into(), offer, claim: own };
+            self.context.send(&claim.owner, &holding);
+        }
+    }
+}
