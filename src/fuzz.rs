@@ -5,12 +5,11 @@ use std::time::Instant;
 
 use postcard::from_bytes;
 use rumormq_gossip::Message;
+use rumormq_network::protocol::LinkHello;
 use rumormq_wire::forward::{self, ForwardAck, ForwardSkip};
 use rumormq_wire::frame::LinkFrame;
 use rumormq_wire::handover::HandoverMessage;
 use rumormq_wire::{GroupRebalanceMessage, SharedDeliveryReport, relay};
-
-use crate::cluster::network::link::LinkHello;
 
 /// A function with its name. The folder `fuzz/corpus` has one of this name.
 pub type FuzzTarget = (&'static str, fn(&[u8]));
@@ -22,12 +21,8 @@ pub const TARGETS: &[FuzzTarget] = &[
     ("edge", crate::edge::fuzz),
     ("http_parameters", crate::admin::parameters::fuzz),
     ("invitation", crate::node::fuzz_invitation),
-    ("line", crate::cluster::fuzz_wan_link),
     ("link", link),
-    ("link_graph", crate::cluster::network::link_state::fuzz),
-    ("mdns", crate::cluster::network::addresses::fuzz),
     ("proxy_header", crate::net::proxy::fuzz),
-    ("quic_datagram", crate::cluster::network::quic::fuzz),
     ("session_of_peer", crate::broker::record::fuzz),
     ("web_socket", crate::net::web_socket::fuzz),
 ];

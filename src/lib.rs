@@ -34,53 +34,39 @@
 //! | [`codec`] | Encodes and decodes packets of MQTT 3.1, 3.1.1 and 5.0. It needs no node |
 //! | [`topic`] | valid topic names and filters. It needs no node |
 
-// The map of the code. A module only uses modules below it, and a test checks that:
+// The map of the code. Each part uses only those below it.
 //
-//   fuzz         everything that reads the bytes of others, for tests and the fuzzer
-//   cli          the command: runs nodes, and sends them requests
+// The command (`main.rs`), and the modules of this crate. A test checks their order.
+//   cli, bench   the command: runs nodes, sends them requests, and measures brokers
 //   emulation    slow and lossy networks, for `rumormq dev` and the simulator
 //   node         a whole node: starts and stops the modules below, and shows its state to `admin`
-//   config       the settings of a node               admin    HTTP API, metrics and console, over a view of a node
-//   bridge       a client of this node and of another broker        bench    clients that measure a broker
+//   admin        HTTP API, metrics and console, over a view of a node
+//   config       the settings of a node
+//   bridge       a client of this node and of another broker
 //   sink         takes rows from their backlogs to databases, services and topics
-//   edge         what the link between an edge and its hub adds to a bridge: tokens, dialling, retained messages
-//   net          sockets: one accept loop, one driver for each connection
+//   edge         what the link between an edge and its hub adds to a bridge
+//   net          sockets of clients: one accept loop, one driver for each connection
 //   broker       connects sessions, router and cluster, and decides the effects of each packet
-//   cluster      interest, links, and forwarding between nodes
-//   router       topic trie: local subscribers, and the nodes with subscribers for a filter
-//   rules        statements in SQL that make rows of messages and events
+//   cluster      replicated sets, delivery to other nodes, and the driver of custody
+//
+// The other crates, `rumormq_NAME` in `src/NAME`. The compiler checks their order.
+//   network      members, links and paths: sends frames to other nodes, and receives theirs
+//   stream       the numbered messages from one node to another
+//   wire         the frames and messages between nodes
+//   router       the topic trie: local subscribers, and the nodes with subscribers for a filter
 //   session      the protocol state of one client
-//   custody      state machines that decide who answers for an acknowledged message
-//   backlog      messages that wait, mostly on disk                  store    the data on disk
-//   message      application messages        codec    bytes <-> packets
-//   observation  traces of a client or topic, slow subscribers, top topics: bounded, and off by default
-//   history      recorded publishes: their pages, the positions of readers, and the merge by time
-//   sparkplug    topics and payloads of Sparkplug B
-//   team         named operators, their roles and logins, and the audit log
-//   access       authentication and permissions        topic    names and filters
-//   http_client  requests to services that the operator names
-//   pki          certificates and keys, from files
-//   text_file    files that people give; limits          sparse   state that is allocated at its first change
-//   sensitive    text that may hold a payload or a secret
-//   moment       points in time, as people type them
-//   unit         numbers with units, in settings and in tables
-//   backoff      pauses that double with each failure
-//   suspicion    the failures that count against a row, a packet or a job, and the pauses after them
+//   custody      state machines that decide which node answers for a session or a message
+//   storage      the store, backlogs and histories
+//   rules        statements in SQL that make rows of messages and events; Sparkplug
+//   access       authentication, access rules and operators
+//   mqtt         topics, packets and messages
 //   machine      clocks, sockets, files and threads: those of the system, or simulated ones
-//   expiring_map a table with a limit and deadlines      log_throttle   one log line in a given time
-//   thin         sorts and collects with little generated code
+//   gossip       (in `gossip/`) replicated OR-set, membership, anti-entropy; it does not know MQTT
 //
-//   gossip       (crate rumormq_gossip) replicated OR-set, membership, anti-entropy; it does not know MQTT
-//
-// The code is three crates, so that the compiler needs less memory at a time. `cli` and `bench` belong to the command
-// (`main.rs`). `router` and the modules below it are in `src/base`. Paths such as `rumormq_storage::store` work in all three.
-//
-// The cluster calls the broker above it through the trait `cluster::host::Host`, and `admin` calls the node above it
-// through `admin::NodeView`.
+// Three traits lead upward: the network calls the cluster through `LocalNode`, the cluster calls the broker through
+// `Host`, and `admin` calls the node through `NodeView`. The module `fuzz` of a crate has all that reads the bytes of others.
 //
 // `docs/internals/architecture.md` has the glossary, and the ways of a publish, a subscription, a join and a reconnect.
-//
-// `session`, `router`, `rules` and `codec` use no clock, socket, task or randomness: `now` is an argument.
 
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 

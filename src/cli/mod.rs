@@ -37,7 +37,7 @@ mod top;
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use rumormq::cluster::network::link::{ProtocolRange, SUPPORTED_PROTOCOLS};
+use rumormq_network::protocol::{ProtocolRange, SUPPORTED_PROTOCOLS};
 use rumormq_storage::store::{IDENTITY_FORMAT, STATE_FORMAT, STATE_FORMAT_WITH_URGENT};
 
 /// Runs the command with the arguments and the environment of the process.

@@ -1,54 +1,38 @@
 //! Connects a node to the others of its cluster. The broker above is known here only as a [`host::Host`].
 //!
 //! For example, client `display` subscribes to `room/temp` on node B, and `sets` brings that route to node A. When a
-//! client of A publishes to `room/temp` with QoS 1, `delivery` keeps the message until B confirms it, and `connections`
-//! carries it there.
+//! client of A publishes to `room/temp` with QoS 1, `delivery` keeps the message until B confirms it, and
+//! [`rumormq_network`] carries it there.
 //!
 //! A module uses only those below it in this table, and a test checks that.
 //!
 //! | module | part | job |
 //! |---|---|---|
-//! | `driver`, `connections` | | drive the parts: at the start and the end, when they have work, and with what other nodes send |
+//! | `driver` | | drives the parts: at the start and the end, when they have work, and with what other nodes send |
 //! | `custody` | | moves sessions between nodes, and lets them survive the loss of their machine |
 //! | `requests` | `InterNodeRequests` | sends requests to other nodes, and answers theirs |
-//! | `paths` | `PeerPaths` | publishes this node's links, and gives each peer its path |
 //! | `sets` | `ReplicatedSets` | has the data of all nodes: subscribers of this node become elements, and those of other nodes become routes of the trie |
 //! | `delivery` | | sends publishes to other nodes, and keeps them until these have them |
-//! | `transport` | `ClusterTransport` | has the secrets and the membership gossip, and chooses the nodes to dial |
 //! | `context` | `ClusterContext` | has what all parts use: settings, broker, other nodes and the paths to them |
-//! | `wan_link` | | is the WAN link, the one connection between two sites |
-//! | `membership` | | knows the other nodes: the roster has the state of each |
 //! | `observe`, `config` | | have counters and events, and the settings |
 //! | `host` | | is the interface to the broker |
-//! | `network` | | has addresses, dialling, links, paths and the send window, and knows nothing of their users |
-//! | `sites` | | works out the paths to other sites |
-//! | `time` | `ClusterClock` | decides the cluster's time |
 
 pub mod config;
-mod connections;
 pub mod context;
 pub mod custody;
 pub mod delivery;
 mod driver;
 pub mod host;
-pub mod membership;
-pub mod network;
 pub mod observe;
-mod paths;
 pub mod requests;
 pub mod sets;
-pub mod sites;
-pub mod time;
-pub mod transport;
-pub mod wan_link;
 
 use std::sync::{Arc, Weak};
 
 use rumormq_gossip::Winner;
+use rumormq_network::{ClusterTransport, Network};
 
 pub use config::ClusterConfig;
-pub use connections::ClusterSockets;
-use connections::LastSeenSiteTopology;
 pub use context::ClusterContext;
 use custody::catch_all::CatchAllRoutes;
 use custody::fences::InFlightPublishFences;
@@ -62,15 +46,9 @@ pub use delivery::forward::{ForwardStreams, SavedForwardPositions};
 use delivery::shared::SharedMessageStore;
 use host::Host;
 pub use host::RetainedWrite;
-pub use membership::Peer;
-use paths::PeerPaths;
 use requests::InterNodeRequests;
 use sets::SetWatcher;
 pub use sets::{AccessWatermark, ClusterStatus, ReplicatedSets, RetainedWriteOrder, state_label};
-pub use transport::{ClusterTransport, Downtime, NameTaken, SecretsError};
-
-#[cfg(any(test, fuzzing))]
-pub(crate) use network::hop::fuzz as fuzz_wan_link;
 
 /// A node as a member of its cluster. It composes its parts, and passes them what other nodes send.
 pub struct Cluster {
@@ -80,7 +58,8 @@ pub struct Cluster {
     pub sets: Arc<ReplicatedSets>,
     /// The links to other nodes, and the means to find these.
     pub transport: Arc<ClusterTransport>,
-    paths: PeerPaths,
+    /// The tasks that carry frames.
+    pub network: Network,
     /// Keeps publishes for members whose routes are not known.
     pub catch_all: Arc<CatchAllRoutes>,
     /// Publishes on their way from and to other nodes.
@@ -102,8 +81,6 @@ pub struct Cluster {
     pub age: Arc<ClusterAge>,
     /// Requests between nodes.
     pub requests: Arc<InterNodeRequests>,
-    /// The sites as last reviewed. The lock of the replicated sets is taken under this one.
-    site_review: parking_lot::Mutex<LastSeenSiteTopology>,
 }
 
 impl Cluster {
@@ -112,7 +89,7 @@ impl Cluster {
         let (keys, tls) = (config.keys.take(), config.tls.take());
         let context = Arc::new(ClusterContext::new(config, host));
         Arc::new_cyclic(|cluster: &Weak<Cluster>| {
-            let transport = Arc::new(ClusterTransport::new(context.clone(), keys, tls));
+            let transport = Arc::new(ClusterTransport::new(context.network.clone(), keys, tls));
             let age = Arc::new(ClusterAge::new(context.config.founded));
             let streams = Arc::new(ForwardStreams::new(context.clone()));
             let sets = Arc::new(ReplicatedSets::new(
@@ -161,7 +138,7 @@ impl Cluster {
                 handovers.clone(),
             ));
             Cluster {
-                paths: PeerPaths::new(context.clone(), transport.clone(), sets.clone()),
+                network: Network::new(transport.clone()),
                 context,
                 transport,
                 age,
@@ -176,7 +153,6 @@ impl Cluster {
                 heirs,
                 handovers,
                 replicas,
-                site_review: Default::default(),
             }
         })
     }

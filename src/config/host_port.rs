@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::str::FromStr;
 
-use crate::cluster::network::addresses::MDNS_SEED;
+use rumormq_network::setup::MDNS_SEED;
 
 /// The port on which a node listens for other nodes by default.
 pub(super) const DEFAULT_CLUSTER_PORT: u16 = 7883;

@@ -75,10 +75,6 @@ pub use crate::broker::{
     AutoSubscription, Capabilities, Extras, Limits, OverlappingSubscriptions, QueueConfig, ResponseTopic,
     RewriteRule, ServerReference,
 };
-use crate::cluster::network::link::LinkTlsFiles;
-pub use crate::cluster::network::link_state::TransportChoice;
-use crate::cluster::sites::DEFAULT_SITE;
-pub use crate::cluster::sites::WaitFor;
 pub use crate::edge::EdgeToken;
 pub use crate::net::PageOrigin;
 pub use crate::net::tls::{ClientCertificates, TlsVersion};
@@ -92,6 +88,10 @@ pub use rumormq_access::team::{GuestAccess, RoleMapping};
 pub use rumormq_machine::http_client::{HeaderError, ServiceHeaders, ServiceUrl};
 pub use rumormq_machine::pki::ServerCheck;
 pub use rumormq_mqtt::topic::TopicFilter;
+use rumormq_network::setup::DEFAULT_SITE;
+use rumormq_network::setup::LinkTlsFiles;
+pub use rumormq_network::setup::TransportChoice;
+pub use rumormq_network::setup::WaitFor;
 pub use rumormq_router::Strategy;
 pub use rumormq_rules::RuleConfig;
 pub use rumormq_session::SessionLimits;

@@ -34,7 +34,7 @@ impl Config {
                 format!("{:?} is not 1 to 255 printable ASCII characters without spaces", self.cluster_name);
             found.push(invalid_field_error("cluster_name", reason));
         }
-        if !crate::cluster::sites::SiteHandshakeSettings::is_name(&self.site) {
+        if !rumormq_network::setup::SiteHandshakeSettings::is_name(&self.site) {
             found.push(invalid_field_error(
                 "site",
                 format!("{:?} is not 1 to 63 small letters, digits, '-', '_' and '.'", self.site),

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_machine::clock;
 use rumormq_machine::log_throttle::LogThrottle;
+use rumormq_network::Handshakes;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::addresses::{AddressPermit, ConnectionsByAddress};
@@ -16,7 +17,6 @@ use super::opening_error::TransportHandshakeError;
 use super::proxy::TrustedProxies;
 use super::token_bucket::TokenBucket;
 use crate::broker::Broker;
-use crate::cluster::transport::Handshakes;
 
 /// Most handshakes of clients that run at a time, on all listeners.
 const CONCURRENT_HANDSHAKES_MAX: usize = 4096;

@@ -4,9 +4,10 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use rumormq_gossip::NodeName;
 use rumormq_machine::socket;
+use rumormq_network::setup::{
+    AdvertisedAddresses, MDNS_SEED, NetworkRanks, OwnAddressSettings, listening_at,
+};
 
-use crate::cluster::network::addresses::{MDNS_SEED, NetworkRanks, OwnAddressSettings, listening_at};
-use crate::cluster::network::link::AdvertisedAddresses;
 use crate::config::{Config, ConfigError, advertised};
 
 /// The addresses of a node at its start.

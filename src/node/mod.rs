@@ -50,13 +50,14 @@ use crate::broker::{Broker, Limits, ProcessLoadSample};
 pub use crate::broker::{Published, Unpublished};
 use rumormq_machine::wakeups::WAITING_JOB_TICK_EVERY;
 use rumormq_machine::{clock, spawn, spawn_blocking};
+use rumormq_network::setup::{
+    ClusterSockets, LinkTls, LinkTlsError, NameTaken, SecretsError, SiteConfig, SiteHandshakeSettings,
+};
 use rumormq_stream::ForwardLimits;
 
 use crate::cluster::custody::replicas::ReplicaScope;
-use crate::cluster::network::link::{LinkTls, LinkTlsError};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
-use crate::cluster::sites::{SiteConfig, SiteHandshakeSettings};
-use crate::cluster::{Cluster, ClusterConfig, ClusterSockets, NameTaken, SecretsError};
+use crate::cluster::{Cluster, ClusterConfig};
 use crate::config::{Config, ConfigError, HostPort, SETTINGS};
 use crate::edge::{self, Uplink};
 pub use rumormq_mqtt::message::Message;
@@ -81,11 +82,13 @@ use joining::{CookieRotationCoordinator, Cookies, Inviter};
 use listeners::TlsByListener;
 #[doc(hidden)]
 pub use preflight::unusable_files;
+use rumormq_network::setup::NetworkConfig;
 use saver::{PersistenceDirectory, PersistenceHandle};
 pub use subscription::{SubscribeError, Subscription};
 use tls_files::TlsFilesInUse;
 #[doc(hidden)]
 pub use tls_files::tls_paths;
+
 use view::NodeApiBackend;
 
 /// The reason why a node does not start.
@@ -301,8 +304,8 @@ impl Node {
             start.identity.founded_ms = None;
         }
         let mut settings = cluster_config(&config, &start.identity, own, broker.context.blocks.clone())?;
-        settings.awaits_cluster = awaits_cluster;
-        settings.seeds.extend(enrolled.seed.filter(|seed| !settings.seeds.contains(seed)));
+        settings.network.awaits_cluster = awaits_cluster;
+        settings.network.seeds.extend(enrolled.seed.filter(|seed| !settings.network.seeds.contains(seed)));
         if let Some(cookies) = &enrolled.cookies {
             settings.keys = Some(cookies.keys(&config.cluster_name)?);
         }
@@ -835,7 +838,7 @@ fn cluster_config(
 ) -> Result<ClusterConfig, StartError> {
     let keys = keys(&config.cluster_name, &config.cookies)?;
     let tls = config.cluster_tls_files()?.map(|files| LinkTls::load(&files, &start.node)).transpose()?;
-    Ok(ClusterConfig {
+    let network = NetworkConfig {
         cluster: config.cluster_name.clone(),
         incarnation_id: IncarnationId { name: start.node.clone(), incarnation: start.incarnation },
         advertise: own.advertise,
@@ -853,10 +856,7 @@ fn cluster_config(
             }),
             ..start.last_run.clone()
         },
-        founded: start.founded_ms,
         was_last: start.is_last,
-        keys,
-        tls: tls.map(Arc::new),
         gossip: rumormq_gossip::Config {
             lane: replicated_set_peer_limits(&config.limits),
             settle_timeout: config.suback_timeout,
@@ -869,7 +869,6 @@ fn cluster_config(
         phi: config.phi,
         join_grace: config.join_grace,
         puback_timeout: config.puback_timeout,
-        takeover_timeout: config.takeover_timeout,
         site: SiteConfig {
             greeting: SiteHandshakeSettings {
                 name: config.site.as_str().into(),
@@ -882,7 +881,6 @@ fn cluster_config(
         },
         transport: config.cluster_transport,
         zone: config.zone.clone(),
-        minority_wait: config.minority_wait,
         forward: ForwardLimits {
             messages: config.forward_buffer_messages,
             bytes: config.forward_buffer_bytes,
@@ -890,7 +888,15 @@ fn cluster_config(
             overflow: config.forward_overflow,
         },
         forward_total_bytes: config.forward_total_bytes,
-        max_shared_bytes: config.shared_buffer_bytes,
         blocks,
+    };
+    Ok(ClusterConfig {
+        network,
+        keys,
+        tls: tls.map(Arc::new),
+        founded: start.founded_ms,
+        takeover_timeout: config.takeover_timeout,
+        minority_wait: config.minority_wait,
+        max_shared_bytes: config.shared_buffer_bytes,
     })
 }

@@ -2,14 +2,13 @@
 
 use std::collections::HashSet;
 
+use rumormq_network::setup::LinkTls;
+
 use super::StartError;
 use super::listeners::TlsByListener;
-use crate::bridge;
 use crate::broker::Broker;
-use crate::cluster::network::link::LinkTls;
-use crate::config::Config;
-use crate::config::{ConfigError, Origin};
-use crate::sink;
+use crate::config::{Config, ConfigError, Origin};
+use crate::{bridge, sink};
 
 /// Reads the certificates, keys and passwords that a valid configuration names. Returns the errors that would keep a
 /// node from starting.

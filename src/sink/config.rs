@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use rumormq_machine::pki::ServerCheck;
 use rumormq_mqtt::topic::{Topic, TopicFilter, check_name, discouraged_character};
+use rumormq_network::setup::SiteHandshakeSettings;
 use rumormq_rules::{RuleConfig, Statement};
 use serde::Deserialize;
 
@@ -16,7 +17,6 @@ use super::credentials::{
 use super::delivery::SINK_BATCH_BYTES_MAX;
 use super::keys::{SinkTable, sink_target_kind};
 use super::targets::TargetConfig;
-use crate::cluster::sites::SiteHandshakeSettings;
 
 /// The rows and bytes of a batch for InfluxDB. Version 3 answers once a second, when it flushes its log, also on the paths
 /// of the older versions. So one batch is all that a sink writes in a second. The server takes 10 MiB in a request.

@@ -84,9 +84,8 @@ pub enum CustodyMessage {
     Routes(Option<u64>),
     /// Never sent. It keeps the numbers of the following variants.
     Reserved,
-    /// These clients had sessions with these claims on an incarnation that is lost. The receiver owns their current
-    /// sessions.
-    LostClaims(Vec<(String, Stamp)>),
+    /// See [`CustodyMessage::Reserved`].
+    Reserved1,
     /// See [`CustodyMessage::Reserved`].
     Reserved2,
     /// No disk and no replica has the named node's sessions. The receiver reports the messages it kept for them as
@@ -105,7 +104,8 @@ pub enum CustodyMessage {
     /// How an incarnation has ended, and which replica it had. It is sent for each known incarnation of the node in
     /// question.
     StartEnded(IncarnationId, rumormq_custody::IncarnationEvidence),
-    /// Like [`CustodyMessage::LostClaims`], with the node that is lost. It replaces that message from protocol 9 on.
+    /// These clients had sessions with these claims on the named node, which is lost. The receiver owns their current
+    /// sessions.
     LostClaimsOf(NodeName, Vec<(String, Stamp)>),
 }
 
@@ -131,8 +131,7 @@ pub enum CustodyQuestion {
     Reserved,
     /// The sender's process was suspended, and has to catch up on all claims on sessions.
     Claims,
-    /// The named node will not come back. The sender asks which sessions that node has claimed but not received. Nodes
-    /// answer this from protocol 9 on.
+    /// The named node will not come back. The sender asks which sessions that node has claimed but not received.
     Unmoved(NodeName),
 }
 

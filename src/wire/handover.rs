@@ -81,7 +81,7 @@ pub enum HandoverMessage {
         /// How many publishes the sender had numbered when it knew the routes. Those of them that are for the asking
         /// node are all in the stream now.
         publishes: u64,
-        /// An empty list. Protocol 8 requires it, and the receiver ignores its content.
+        /// An empty list. It is part of the format, and the receiver ignores its content.
         unused: Vec<u64>,
     },
     /// See [`HandoverMessage::Unused1`].

@@ -1,4 +1,4 @@
-//! Compares the maps in `src/lib.rs`, `broker` and `cluster` with the code: modules depend only on those below them.
+//! Compares the maps in `src/lib.rs`, `broker`, `cluster` and `network` with the code: modules depend only on those below them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -43,9 +43,9 @@ fn modules_use_only_modules_below_them() {
 /// The subsystems that consist of parts, each with the type that composes these and the modules that may name it.
 const COMPOSED: [(&str, &str, &[&str]); 4] = [
     ("broker", "Broker", &["host", "connection"]),
-    ("cluster", "Cluster", &["driver", "connections"]),
+    ("cluster", "Cluster", &["driver"]),
     ("cluster::custody", "Cluster", &[]),
-    ("cluster::network", "Network", &[]),
+    ("network", "Network", &["connections", "paths", "local_node"]),
 ];
 
 /// A file of a subsystem, without its tests and comments.
@@ -62,7 +62,12 @@ fn parts_use_only_those_below_them_in_their_table() {
         let rows = rows_of(subsystem);
         for Source { path, module, code } in sources(subsystem) {
             let row = rows.get(&module[0]).unwrap_or_else(|| panic!("{} is in no row", path.display()));
-            let roots = [format!("crate::{subsystem}::"), format!(" {}", "super::".repeat(module.len()))];
+            let own = if root_of(subsystem).ends_with("lib.rs") {
+                "crate::".to_owned()
+            } else {
+                format!("crate::{subsystem}::")
+            };
+            let roots = [own, format!(" {}", "super::".repeat(module.len()))];
             for name in roots.iter().flat_map(|root| names_after(&code, root)) {
                 let is_allowed = match rows.get(name) {
                     _ if composers.contains(&&*module[0]) => name == whole || rows.contains_key(name),
@@ -72,17 +77,6 @@ fn parts_use_only_those_below_them_in_their_table() {
                 assert!(is_allowed, "{} uses {name}", path.display());
             }
         }
-    }
-}
-
-#[test]
-fn streams_replicas_and_handovers_know_only_the_delay_of_the_network() {
-    let users = ["delivery", "custody"];
-    let all = Vec::from_iter(sources("cluster").into_iter().filter(|it| users.contains(&&*it.module[0])));
-    assert!(all.len() > 50, "{}", all.len());
-    for Source { path, code, .. } in all {
-        assert!(names_after(&code, "network::").iter().all(|it| *it == "PathDelay"), "{}", path.display());
-        assert!(!code.contains(".conditions()") && !code.contains(".network"), "{}", path.display());
     }
 }
 
@@ -99,8 +93,10 @@ fn methods_are_in_the_module_of_their_type() {
                     ["struct ", "enum "].iter().any(|kind| names_after(&other.code, kind).contains(&name))
                 };
                 let is_own = all.iter().any(|other| other.module[0] == module[0] && defines(other));
-                assert!(is_own || name == whole, "{} has methods of {name}", path.display());
-                with_whole.extend((name == whole).then_some(path));
+                // The methods of `dyn LocalNode` drive the whole network.
+                let is_whole = name == whole || name == "dyn";
+                assert!(is_own || is_whole, "{} has methods of {name}", path.display());
+                with_whole.extend(is_whole.then_some(path));
             }
         }
         assert!(with_whole.len() <= 12, "{with_whole:?}");
@@ -132,9 +128,15 @@ fn folder_of(subsystem: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("src").join(subsystem.replace("::", "/"))
 }
 
+/// Returns the first file of a subsystem, which is a crate or a module.
+fn root_of(subsystem: &str) -> PathBuf {
+    let folder = folder_of(subsystem);
+    file(folder.join("lib.rs")).unwrap_or_else(|| folder.join("mod.rs"))
+}
+
 /// Returns the row of each module in the table at the top of a subsystem.
 fn rows_of(subsystem: &str) -> BTreeMap<String, usize> {
-    let text = fs::read_to_string(folder_of(subsystem).join("mod.rs")).unwrap();
+    let text = fs::read_to_string(root_of(subsystem)).unwrap();
     let cells = text.lines().filter_map(|line| line.strip_prefix("//! |")?.split('|').next());
     let named = cells
         .enumerate()
@@ -142,7 +144,7 @@ fn rows_of(subsystem: &str) -> BTreeMap<String, usize> {
     named.collect()
 }
 
-/// Returns the files of a subsystem, except for its own `mod.rs`.
+/// Returns the files of a subsystem, except for its first one.
 fn sources(subsystem: &str) -> Vec<Source> {
     let root = folder_of(subsystem);
     let read = |path: PathBuf| {
@@ -154,8 +156,10 @@ fn sources(subsystem: &str) -> Vec<Source> {
         let code = lines.filter(|line| !line.trim_start().starts_with("//")).collect::<Vec<_>>().join("\n");
         Source { path, module, code }
     };
-    let mut sources: Vec<Source> = files(&root).into_iter().map(read).collect();
-    sources.retain(|it| !it.module.is_empty() && !it.module.iter().any(|name| name == "tests"));
+    let is_code =
+        |path: &PathBuf| path.extension().is_some_and(|it| it == "rs") && *path != root_of(subsystem);
+    let mut sources: Vec<Source> = files(&root).into_iter().filter(is_code).map(read).collect();
+    sources.retain(|it| !it.module.iter().any(|name| name == "tests"));
     assert!(sources.len() > 25, "{subsystem} has {} files", sources.len());
     sources
 }

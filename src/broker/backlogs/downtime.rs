@@ -3,10 +3,10 @@
 //! MQTT ends them, but their receivers had no chance to get them, and the node's clock may be wrong.
 
 use rumormq_machine::clock::InstantWallConverter;
+use rumormq_network::setup::Downtime;
 use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, LateDowntime, LossReason};
 
 use super::BacklogBudgetEnforcer;
-use crate::cluster::Downtime;
 
 impl BacklogBudgetEnforcer {
     /// Drops the restored messages that have expired during a downtime which has become known only now, and reports them.

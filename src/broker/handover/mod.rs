@@ -3,7 +3,7 @@
 //! For example, `car7` has a session on node A and reconnects to node B. On A, `departure` closes the old connection
 //! and makes the image. On B, `arrival` subscribes the session and installs the image. Then A forgets the session.
 //!
-//! A session that moves loses no message and gets none twice. `cluster::handover` decides which node owns a session and
+//! A session that moves loses no message and gets none twice. `cluster::custody::handover` decides which node owns a session and
 //! carries the image; this folder knows no peers.
 
 mod arrival;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use rumormq_mqtt::codec::packet::{PacketId, Publish, QoS, ReasonCode};
 use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_network::Peer;
 use rumormq_router::MatchedReceivers;
 use rumormq_session::IncomingPublishAction;
 use rumormq_session::ack_ring::{AckSlot, OwedAck};
@@ -16,7 +17,7 @@ use crate::broker::client::{Client, ClientState, SenderAwaitingAck, Subscriber, 
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::delivery::PublishArrivalPath;
 use crate::broker::persistence::BrokerStorage;
-use crate::cluster::{Peer, RetainedWrite};
+use crate::cluster::RetainedWrite;
 
 /// A publisher that has to get a PUBACK or PUBREC.
 pub(crate) struct PublisherAwaitingAck<'a> {

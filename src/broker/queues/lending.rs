@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::IncarnationId;
 use rumormq_mqtt::message::{DeliveryTokenOrigin, JobFailure, JobLeaseId, Message, SharedDeliveryOutcome};
+use rumormq_network::Peer;
 use rumormq_router::{ShareGroup, ShareTarget, Strategy};
 use rumormq_storage::backlog::BacklogEntry;
 use rumormq_wire::forward::OwnedGroupDelivery;
@@ -17,9 +18,9 @@ use super::mailbox::JobOutcomeReporter;
 use super::table::ServedQueue;
 use super::{JobQueues, WantedRuns};
 use crate::broker::client::Subscriber;
+use crate::cluster::Cluster;
 use crate::cluster::delivery::shared::NamedBacklogs;
 use crate::cluster::host::GroupBacklogEntry;
-use crate::cluster::{Cluster, Peer};
 
 /// The most jobs of one queue that are handled in one pass, before other work gets to run.
 pub(super) const QUEUE_JOBS_PER_PASS_MAX: usize = 1000;

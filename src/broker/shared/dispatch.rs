@@ -15,6 +15,7 @@ use rumormq_mqtt::message::{
     SharedDeliveryOutcome,
 };
 use rumormq_mqtt::topic::{ShareName, SubscriptionFilter};
+use rumormq_network::Peer;
 use rumormq_router::{
     GroupMemberCount, GroupMemberSelector, MatchedReceivers, PeerGroupMembers, ShareGroup, ShareTarget,
     Strategy,
@@ -31,7 +32,6 @@ use super::offer::GroupDeliveryAttempt;
 use super::room::GroupMemberCapacity;
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::cluster::Peer;
 use crate::cluster::host::SharedMessage;
 
 /// The result of looking for a group member that takes a message.

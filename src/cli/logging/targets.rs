@@ -4,14 +4,15 @@ use rumormq::config::LogFilter;
 use tracing::level_filters::LevelFilter;
 use tracing_subscriber::filter::Targets;
 
-/// The names that filters use for modules of the other crates, each with its target.
+/// The names that filters use for modules with another path, each with its target.
 const TARGETS: &[(&str, &str)] = &[
     ("rumormq::access", "rumormq_access"),
     ("rumormq::backlog", "rumormq_storage::backlog"),
     ("rumormq::cluster", "rumormq::cluster::custody"),
     ("rumormq::cluster", "rumormq::cluster::delivery"),
     ("rumormq::cluster", "rumormq::cluster::driver"),
-    ("rumormq::cluster::stream", "rumormq_stream"),
+    ("rumormq::cluster", "rumormq_network"),
+    ("rumormq::cluster::network", "rumormq_network"),
     ("rumormq::http_client", "rumormq_machine::http_client"),
     ("rumormq::machine", "rumormq_machine"),
     ("rumormq::pki", "rumormq_machine::pki"),
@@ -60,5 +61,8 @@ mod tests {
         }
         assert!(logs("rumormq_storage=debug", engine));
         assert!(!logs("debug", "hyper"));
+        assert!(logs("rumormq::cluster=debug", "rumormq_network::paths"));
+        assert!(logs("rumormq::cluster::handover=debug", "rumormq::cluster::custody::handover"));
+        assert!(!logs("rumormq::cluster::handover=debug", "rumormq_network::paths"));
     }
 }

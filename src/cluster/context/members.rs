@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use rumormq_custody::{IncarnationEnd, NodePhase};
 use rumormq_gossip::{IncarnationId, MemberState, NodeName};
+use rumormq_network::Standing;
+use rumormq_network::protocol::SUPPORTED_PROTOCOLS;
 
 use super::ClusterContext;
-use crate::cluster::membership::Standing;
-use crate::cluster::network::link::SUPPORTED_PROTOCOLS;
 
 impl ClusterContext {
     /// Returns whether the routes and claims of a member that was dead or unknown may still be on their way.
@@ -30,8 +30,7 @@ impl ClusterContext {
 
     /// Returns whether a start still delivers its messages: it is alive, and no other start of its node has a link.
     pub(crate) fn is_running(&self, start: &IncarnationId) -> bool {
-        self.roster().is_live(start)
-            && self.peers.link_to(&start.name).is_none_or(|it| it.incarnation_id == *start)
+        self.roster().is_live(start) && self.peers.linked(&start.name).is_none_or(|it| it == *start)
     }
 
     /// Returns whether the member with this name answers, or `None` if there is no such member.

@@ -5,11 +5,10 @@
 
 mod lost_nodes;
 mod members;
-mod reach;
-mod routing;
-mod sending;
-mod site_routes;
 
+mod sending;
+
+use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -17,25 +16,16 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_custody::{NodePhase, ProcessSuspension};
 use rumormq_gossip::{IncarnationId, NodeName};
-use rumormq_machine::activity::PeriodicWorkSignal;
 use rumormq_machine::clock;
-use rumormq_machine::wakeups::{AsyncCondvar, ChangeSignal};
-use rumormq_router::PeerSet;
+use rumormq_machine::wakeups::AsyncCondvar;
+use rumormq_network::NetworkContext;
 use rumormq_storage::backlog::BlockStore;
 use rumormq_wire::node_name_hash;
-use smallvec::SmallVec;
 
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
-use crate::cluster::membership::{Link, MemberTable, Peer, Peers, Roster, RosterTimes};
-use crate::cluster::network::link::LossProbeBudget;
-use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{ClusterCounters, ClusterEventLog, LongWork};
-use crate::cluster::sites::{SiteConfig, SiteName, WaitFor};
-use crate::cluster::time::ClusterClock;
 pub(super) use sending::MOVING_SESSION_BYTES_MAX;
-use site_routes::SiteRoutes;
-pub use site_routes::{SiteStatus, WanLinkStatus};
 
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const CONCURRENT_PEER_REQUESTS_MAX: usize = 4096;
@@ -49,28 +39,14 @@ const FORGOTTEN_NODE_REJOIN_PERIOD: Duration = Duration::from_secs(120);
 
 /// The settings, the broker, the other nodes, the counters and the events.
 pub struct ClusterContext {
+    /// The other nodes and the paths to them.
+    pub network: Arc<NetworkContext>,
     pub(super) config: ClusterConfig,
     pub(super) host: Arc<dyn Host>,
-    /// The roster. Readers get a snapshot, so no other lock is taken under this one.
-    roster: Mutex<Arc<Roster>>,
-    pub(super) members: MemberTable,
-    pub(super) peers: Peers,
-    /// The limit on unanswered bytes to the slow peers of this site.
-    pub window: Arc<SharedSendWindow>,
-    pub(super) loss_probes: LossProbeBudget,
-    /// Changes of the topology: a member's state or announced keys, a link or a WAN link, a path, whether a link
-    /// answers, this node's addresses, and its readiness.
-    pub changes: ChangeSignal,
-    /// Signals that clients or peers use the node. The signal wakes the periodic work.
-    pub activity: Arc<PeriodicWorkSignal>,
     /// Notified when the topology changes, and after each message or round of questions about replicas and takeovers.
     pub(super) custody_news: AsyncCondvar,
-    /// The clocks of this node and of the others.
-    pub clock: ClusterClock,
     /// When this node last went on as a new incarnation.
     reborn_at: Mutex<Option<Instant>>,
-    /// The WAN links, and the routes to other sites.
-    pub sites: SiteRoutes,
     /// A number derived from this node's name. Shared subscriptions use it when they choose a member by hash.
     pub(super) identity: u64,
     /// The counters for the metrics.
@@ -82,8 +58,6 @@ pub struct ClusterContext {
     /// Counts the questions of other nodes that are being answered.
     answers: Arc<()>,
     numbers: AtomicU64,
-    /// The longest round trip to a node of this site, in milliseconds.
-    longest_delay_ms: AtomicU64,
     /// The [`NodePhase`] of the node's life, for paths that take no lock.
     phase: AtomicU8,
     /// A deadline in milliseconds after `created`, which a periodic task keeps extending. If it passes, the process was
@@ -93,60 +67,28 @@ pub struct ClusterContext {
     /// The last suspension of this process that was long enough for a client to give up, and whether the session claims
     /// of all peers have arrived after it.
     standstill: Mutex<Option<(ProcessSuspension, bool)>>,
-    /// This node's current incarnation. It is cached here, because the replicated sets stay locked during a large
-    /// merge.
-    me: Mutex<IncarnationId>,
 }
 
 impl ClusterContext {
     pub(super) fn new(config: ClusterConfig, host: Arc<dyn Host>) -> ClusterContext {
-        let times = RosterTimes {
-            forget_after: config.gossip.forget_after,
-            wait_for: config.forward.age,
-            search_for: config.gossip.tombstone_ttl,
-        };
+        let network = Arc::new(NetworkContext::new(config.network.clone(), host.activity_signal()));
         ClusterContext {
-            roster: Mutex::new(Arc::new(Roster::new(
-                config.incarnation_id.name.clone(),
-                &config.remembered,
-                times,
-                clock::now(),
-            ))),
-            me: Mutex::new(config.incarnation_id.clone()),
             phase: AtomicU8::new(NodePhase::Starting as u8),
             trusted_ms: AtomicU64::new(u64::MAX),
             created: clock::now(),
-            clock: ClusterClock::new(config.last_run.time_ms, config.remembered.last_starts.clone()),
             reborn_at: Mutex::default(),
             standstill: Mutex::default(),
             numbers: AtomicU64::new(1),
-            longest_delay_ms: AtomicU64::new(0),
             answers: Arc::default(),
-            members: MemberTable::default(),
-            loss_probes: LossProbeBudget::default(),
-            window: Arc::new(SharedSendWindow::new(clock::now())),
-            peers: Peers::new(&config, host.activity_signal()),
-            activity: host.activity_signal(),
             custody_news: AsyncCondvar::default(),
-            changes: ChangeSignal::default(),
-            sites: SiteRoutes::default(),
             identity: node_name_hash(config.incarnation_id.name.as_str()),
-            counters: ClusterCounters::default(),
+            counters: ClusterCounters::new(&network.counters.registry),
             events: ClusterEventLog::default(),
             work: LongWork::default(),
+            network,
             host,
             config,
         }
-    }
-
-    /// Returns the roster as it is now. [`ClusterContext::changes`] signals when a member's state changes.
-    pub fn roster(&self) -> Arc<Roster> {
-        self.roster.lock().clone()
-    }
-
-    /// Changes the roster.
-    pub(super) fn update_roster<R>(&self, change: impl FnOnce(&mut Roster) -> R) -> R {
-        change(Arc::make_mut(&mut self.roster.lock()))
     }
 
     /// Returns whether a client has published with QoS 1 or 2 since the start.
@@ -159,11 +101,6 @@ impl ClusterContext {
         self.created
     }
 
-    /// Returns the nodes that have matching subscribers.
-    pub fn destinations(&self, matched: &PeerSet) -> SmallVec<Arc<Peer>, 4> {
-        self.peers.destinations(matched).into_iter().map(|(peer, _)| peer).collect()
-    }
-
     /// Returns the blocks of this node's backlogs.
     pub fn blocks(&self) -> &Arc<BlockStore> {
         &self.config.blocks
@@ -174,71 +111,10 @@ impl ClusterContext {
         self.config.gossip.forget_after
     }
 
-    /// Returns the name of the cluster.
-    pub fn name(&self) -> &str {
-        &self.config.cluster
-    }
-
-    /// Returns how many milliseconds the clocks of linked members were ahead.
-    pub fn clock_skews(&self) -> Vec<(IncarnationId, i64)> {
-        self.members.clock_skews()
-    }
-
-    /// Returns the settings of this node's site.
-    #[inline]
-    pub fn site(&self) -> &SiteConfig {
-        &self.config.site
-    }
-
-    /// Returns whether this node has a site, or knows of a node that has one.
-    #[inline]
-    pub fn has_sites(&self) -> bool {
-        self.peers.has_sites()
-    }
-
-    /// Returns the site of a node, as far as it is known.
-    pub fn site_of(&self, name: &NodeName) -> SiteName {
-        self.peers.site_of(name).unwrap_or_else(|| self.site().name().clone())
-    }
-
-    /// Returns whether a node is known to be in another site.
-    pub fn is_far(&self, name: &NodeName) -> bool {
-        self.has_sites() && self.peers.site_of(name).is_some()
-    }
-
-    /// Returns whether clients wait for a node while it can be reached.
-    pub(super) fn is_awaited(&self, name: &NodeName) -> bool {
-        self.site().wait_for == WaitFor::Cluster || !self.is_far(name)
-    }
-
-    /// Returns the links and the WAN links that are up.
-    pub(super) fn connections(&self) -> impl Iterator<Item = Arc<Link>> {
-        self.peers.links().chain(self.sites.wan_links().into_iter().map(|wan_link| wan_link.link.clone()))
-    }
-
-    /// Brings [`ClusterCounters::wire_bytes`] up to date with the open connections.
-    pub fn count_wire_bytes(&self) {
-        self.connections().for_each(|link| link.wire.update());
-    }
-
-    /// Returns whether any link or WAN link is up.
-    pub(super) fn has_links(&self) -> bool {
-        self.connections().next().is_some()
-    }
-
-    /// Returns the name of this node.
-    pub fn name_of_node(&self) -> &NodeName {
-        &self.config.incarnation_id.name
-    }
-
-    /// Returns the peer with this name, if it is known.
-    pub fn peer(&self, name: &NodeName) -> Option<Arc<Peer>> {
-        self.peers.find(name)
-    }
-
-    /// Returns all peers, including those that are down or unreachable.
-    pub fn peers(&self) -> Vec<Arc<Peer>> {
-        self.peers.all()
+    /// Returns the number that stands for this node's name, as
+    /// [`PeerGroupMembers::identity`](rumormq_router::PeerGroupMembers::identity) does for other nodes.
+    pub fn identity(&self) -> u64 {
+        self.identity
     }
 
     pub(super) fn number(&self) -> u64 {
@@ -312,14 +188,9 @@ impl ClusterContext {
         );
     }
 
-    /// Returns the current incarnation of this node.
-    pub fn me(&self) -> IncarnationId {
-        self.me.lock().clone()
-    }
-
     /// Notes that this node goes on as a new incarnation.
     pub(super) fn set_me(&self, me: IncarnationId) {
-        if std::mem::replace(&mut *self.me.lock(), me.clone()) != me {
+        if self.replace_me(me.clone()) != me {
             *self.reborn_at.lock() = Some(clock::now());
         }
     }
@@ -347,5 +218,14 @@ impl ClusterContext {
         let all = others.chain([(self.work.awaited(), self.name_of_node().clone())]);
         all.flat_map(|(left, node)| [0, 1].map(|kind| ((node.clone(), kind), left[kind])))
             .filter(|(_, left)| *left > 0)
+    }
+}
+
+impl Deref for ClusterContext {
+    type Target = NetworkContext;
+
+    #[inline]
+    fn deref(&self) -> &NetworkContext {
+        &self.network
     }
 }

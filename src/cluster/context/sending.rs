@@ -21,8 +21,6 @@ const SLOW_PATH_PIECE_TIME: Duration = Duration::from_millis(250);
 /// The maximum size of a moving session in bytes. A larger one exceeds the limits of this cluster's nodes and is not
 /// accepted.
 pub(in crate::cluster) const MOVING_SESSION_BYTES_MAX: usize = 256 << 20;
-/// While a link's send queue holds more bytes than this, no further piece of a session or replica is added.
-const TRANSFER_SEND_QUEUE_BYTES_MAX: usize = 1 << 20;
 
 impl ClusterContext {
     /// Sends bytes in at least one piece, no faster than the link can send them. `message` creates the message for a
@@ -64,42 +62,12 @@ impl ClusterContext {
         self.send_letter(to, |out| append_small_frame(out, kind::HANDOVER, message));
     }
 
-    /// Sends one frame, if a link or path leads to `to`. Within the site, the frame is repeated on each new path until
-    /// the peer confirms it.
-    pub(in crate::cluster) fn send_letter(&self, to: &IncarnationId, append: impl FnOnce(&mut Vec<u8>)) {
-        let Some(peer) = self.peers.find(&to.name) else { return };
-        if peer.is_far() || !self.is_protocol_compatible(to) {
-            return peer.send(to, append);
-        }
-        let mut frame = Vec::new();
-        append(&mut frame);
-        peer.send_letter(to, frame, clock::now());
-    }
-
     /// Sends a message about replicas without retries, if a link or path leads to `to`. The caller repeats lost
     /// messages.
     pub(in crate::cluster) fn send_replica_message_once(&self, to: &IncarnationId, message: &impl Serialize) {
         if let Some(peer) = self.peers.find(&to.name) {
             peer.send(to, |out| append_small_frame(out, kind::HANDOVER, message));
         }
-    }
-
-    /// Returns an identifier of the current link or path to a node. When the identifier changes, messages in flight may
-    /// have been lost.
-    pub(in crate::cluster) fn way_to(&self, to: &IncarnationId) -> Option<(u64, u64)> {
-        self.peers.find(&to.name)?.way()
-    }
-
-    /// Waits until the send queue towards a node has room.
-    pub(in crate::cluster) async fn wait_for_room(&self, to: &IncarnationId) {
-        if let Some(peer) = self.peers.find(&to.name) {
-            peer.progress.wait_until(|| self.has_room(to)).await;
-        }
-    }
-
-    /// Returns whether the send queue towards a node has room for another piece of a session or replica.
-    pub(in crate::cluster) fn has_room(&self, to: &IncarnationId) -> bool {
-        self.peers.find(&to.name).is_none_or(|peer| peer.queue_len() <= TRANSFER_SEND_QUEUE_BYTES_MAX)
     }
 }
 

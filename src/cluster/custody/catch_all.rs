@@ -13,6 +13,7 @@ use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
 use rumormq_machine::clock;
 use rumormq_machine::wakeups::{earliest, next_busy_tick, next_waiting_tick};
 use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_network::ClusterTransport;
 use rumormq_router::{GroupMemberCount, PeerGroupMembers, PeerIndex};
 use rumormq_storage::store::KnownPeer;
 use rumormq_wire::{KNOWS_ALL_MEMBERS_KEY, node_name_hash};
@@ -20,7 +21,6 @@ use rumormq_wire::{KNOWS_ALL_MEMBERS_KEY, node_name_hash};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::delivery::forward::ForwardStreams;
 use crate::cluster::sets::ReplicatedSets;
-use crate::cluster::transport::ClusterTransport;
 
 /// The most shared subscriptions whose messages wait for unknown members.
 const UNKNOWN_MEMBER_GROUPS_MAX: usize = 10_000;

@@ -7,11 +7,11 @@ use parking_lot::Mutex;
 use rumormq_custody::{ClusterFoundingTime, MemberClusterAge, UnjoinedPublishes};
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::clock;
+use rumormq_network::ClusterTransport;
 use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 use rumormq_wire::CLUSTER_FOUNDED_AT_KEY;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::transport::ClusterTransport;
 
 /// How long `status` tells of a merge of two clusters.
 const MERGE_SHOWN_FOR: Duration = Duration::from_secs(3600);

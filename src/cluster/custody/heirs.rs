@@ -4,7 +4,7 @@
 //! | message | from, to |
 //! |---|---|
 //! | `Forwards`, one batch at a time | heir, destination |
-//! | `Ack`, with the positions of [`ForwardAck`](rumormq_wire::ForwardAck) | destination, heir |
+//! | `Ack`, with the positions of [`ForwardAck`](rumormq_wire::forward::ForwardAck) | destination, heir |
 //!
 //! Sessions that have moved from a destination [read](crate::cluster::custody::readers) an heir like the origin itself.
 
@@ -14,6 +14,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::IncarnationId;
 use rumormq_machine::{clock, spawn};
 use rumormq_mqtt::message::{DeliveryTokenOrigin, PublishId, SharedDeliveryOutcome};
+use rumormq_network::ClusterTransport;
 use rumormq_stream::ForwardAckThrottle;
 use rumormq_wire::custody::{CustodyMessage, HeirForward, HeirMessage};
 use rumormq_wire::forward::{ForwardRecipients, PublishNumberAndStamp};
@@ -24,7 +25,6 @@ use crate::cluster::custody::readers::CatchUpReaders;
 use crate::cluster::delivery::forward::{ForwardStreamId, ForwardStreams};
 use crate::cluster::host::ForwardCopy;
 use crate::cluster::sets::ReplicatedSets;
-use crate::cluster::transport::ClusterTransport;
 
 /// The time between two checks whether subscribers have taken a batch.
 const BATCH_DELIVERED_CHECK_EVERY: Duration = Duration::from_millis(5);

@@ -1,4 +1,4 @@
-//! Drives the [roster](crate::cluster::membership::Roster): notes when members have arrived and what stopped ones have left behind,
+//! Drives the [roster](rumormq_network::Roster): notes when members have arrived and what stopped ones have left behind,
 //! and forgets those that have been down for `forget_after`.
 //!
 //! A member that still owns a persistent session is *awaited* instead, for `forward_buffer_age` in all: messages for those
@@ -12,11 +12,11 @@ use rumormq_custody::IncarnationEnd;
 use rumormq_gossip::{IncarnationId, MemberState, NodeName, Observation, Status};
 use rumormq_machine::clock;
 use rumormq_machine::wakeups::{earliest, next_busy_tick, next_waiting_tick};
+use rumormq_network::{OverdueVerdict, Peer, Standing};
 use rumormq_storage::store::CleanStop;
 use rumormq_wire::gossip::{ROUTES_SET, SESSION_CLAIMS_SET};
 
 use crate::cluster::Cluster;
-use crate::cluster::membership::{OverdueVerdict, Peer, Standing};
 
 impl Cluster {
     /// Returns when to call [`Cluster::review_members`], unless the topology changes before.

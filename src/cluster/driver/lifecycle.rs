@@ -6,22 +6,27 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::chitchat::StartError;
 use rumormq_machine::clock;
 use rumormq_machine::wakeups::wait_while;
+use rumormq_network::setup::ClusterSockets;
+use rumormq_network::{LocalNode, Peer};
 use rumormq_wire::NODE_STATUS_KEY;
 use rumormq_wire::gossip::{ACCESS_CONTROL_SET, RETAINED_SET, SITE_LOCAL_RETAINED_SET};
 
 use crate::cluster::Cluster;
-use crate::cluster::connections::ClusterSockets;
 use crate::cluster::custody::readers::run_session_catch_up;
 use crate::cluster::custody::replicas::{
     fetch_blocks, release_ended_nodes_messages, run_block_garbage_collection, watch_for_process_suspension,
 };
 use crate::cluster::driver::tick;
-use crate::cluster::membership::Peer;
 
 /// The longest time for which a stopping node waits until its peers have its changes to the replicated sets.
 const STOP_PEER_SYNC_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Cluster {
+    /// Returns the cluster as the network sees it.
+    pub(super) fn as_local_node(self: &Arc<Self>) -> Arc<dyn LocalNode> {
+        self.clone()
+    }
+
     /// Starts the tasks that communicate with other nodes.
     pub async fn start(self: &Arc<Self>, endpoint: ClusterSockets) -> Result<(), StartError> {
         self.streams.pause_behind_inherited_streams(&self.context.me(), clock::now());
@@ -32,7 +37,7 @@ impl Cluster {
         );
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
         self.readers.note_known(had.into_keys().chain(earlier));
-        self.start_transport(endpoint).await?;
+        self.as_local_node().start_transport(endpoint).await?;
         self.transport.spawn(self.clone().run_clock_sync());
         self.transport.spawn(tick::run(self.clone()));
         let replicas = self.replicas.clone();
@@ -74,8 +79,8 @@ impl Cluster {
 
     /// Waits briefly, so that this node's WAN links can carry its last changes to the replicated sets.
     pub async fn flush_wan_links(self: &Arc<Self>) {
-        self.review_sites(clock::now());
-        if !self.context.sites.wan_links().is_empty() {
+        self.as_local_node().review_sites(clock::now());
+        if self.context.sites.has_wan_links() {
             let has_work = || self.sets.node().lines_with_work(clock::now()).next().is_some();
             wait_while(clock::now() + STOP_PEER_SYNC_TIMEOUT, has_work).await;
             tokio::time::sleep(self.context.sites.round_trip().min(STOP_PEER_SYNC_TIMEOUT)).await;
@@ -86,7 +91,7 @@ impl Cluster {
     /// Then tells them that it will not come back, and ends.
     pub async fn leave(self: &Arc<Self>, deadline: Instant) {
         let is_waiting = |peer: &Arc<Peer>| {
-            (peer.link().is_some() || peer.is_reachable()) && !peer.is_all_sent_and_acked()
+            (peer.link_id().is_some() || peer.is_reachable()) && !peer.is_all_sent_and_acked()
         };
         wait_while(deadline, || {
             self.context.peers.all().iter().any(is_waiting) || !self.sets.peers_have_own_changes()

@@ -2,7 +2,7 @@
 //!
 //! | cause | the parts that run |
 //! |---|---|
-//! | the topology has [changed](crate::cluster::ClusterContext::changes) | all, in the next round |
+//! | the topology has [changed](rumormq_network::NetworkContext::changes) | all, in the next round |
 //! | there was [activity](rumormq_machine::activity) | those that follow it, and those whose `poll_timeout` now names the next round |
 //! | the deadline of a part has come | that part |
 //! | the sweep, which is only a safety net | all |
@@ -164,7 +164,7 @@ impl TickDriver {
     fn poll_timeout(&self, part: PeriodicJob, now: Instant) -> Option<Instant> {
         let Cluster { context, sets, streams, replicas, handovers, .. } = &*self.cluster;
         match part {
-            PeriodicJob::Sites => self.cluster.poll_sites_timeout(now),
+            PeriodicJob::Sites => self.cluster.network.poll_sites_timeout(now),
             PeriodicJob::Life => replicas.needs_lifecycle_review().then(|| next_busy_tick(now)),
             PeriodicJob::Members => self.cluster.poll_members_timeout(now),
             PeriodicJob::Streams if sets.has_retained_waiters() => Some(next_busy_tick(now)),
@@ -182,7 +182,7 @@ impl TickDriver {
     fn handle_timeout(&mut self, part: PeriodicJob, now: Instant) {
         let Cluster { context, transport, sets, replicas, heirs, readers, handovers, .. } = &*self.cluster;
         match part {
-            PeriodicJob::Sites => self.cluster.review_sites(now),
+            PeriodicJob::Sites => self.cluster.as_local_node().review_sites(now),
             PeriodicJob::Life => replicas.review_lifecycle(now),
             PeriodicJob::Members => self.cluster.review_members(now),
             PeriodicJob::Streams => self.cluster.tick_forward_streams(now),

@@ -1,4 +1,4 @@
-//! Asks the members for their clocks, when the [cluster's clock](crate::cluster::time) needs them.
+//! Asks the members for their clocks, when the [cluster's clock](rumormq_network::ClusterClock) needs them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,11 +8,11 @@ use rumormq_custody::NodePhase;
 use rumormq_gossip::IncarnationId;
 use rumormq_machine::backoff::Backoff;
 use rumormq_machine::{clock, wakeups};
+use rumormq_network::{CLOCK_VOTERS_MAX, ClockReading};
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::Cluster;
 use crate::cluster::requests::{InterNodeRequest, RequestClass, RequestFormat};
-use crate::cluster::time::{CLOCK_VOTERS_MAX, ClockReading};
 
 /// The growing pauses between two polls of the members' clocks, while the clocks disagree on the cluster's time.
 const CLOCK_DISAGREEMENT_BACKOFF: Backoff = Backoff::from_millis(2_000, 300_000);
@@ -83,7 +83,7 @@ impl Cluster {
         }
     }
 
-    /// Measures how far the members' clocks are [ahead](crate::cluster::time::ClusterClock::largest_member_lead_us), where that is due, and
+    /// Measures how far the members' clocks are [ahead](rumormq_network::ClusterClock::largest_member_lead_us), where that is due, and
     /// then pauses. Call this in a loop while the measurements are needed.
     pub async fn measure_clock_leads(&self) {
         let (context, mut due) = (&self.context, self.context.reachable());

@@ -11,11 +11,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName, SetId};
+use rumormq_network::status::CONVERGENCE_PATIENCE;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The time that a change or a new path may take on a LAN before it is overdue. A slow network gets up to twice as much.
-pub const CONVERGENCE_PATIENCE: Duration = Duration::from_secs(5);
 /// The longest partition that only interrupts a convergence. A thin link may break during a transfer, and
 /// TCP can need half a minute to make a new one there.
 const CATCH_UP_INTERRUPTION_MAX: Duration = Duration::from_secs(60);

@@ -4,21 +4,17 @@
 //! For example, when the session of client `car-7` moves from node A to node B, B counts the move in
 //! `rumormq_takeovers_total`, and adds an event that names the client and A.
 
-mod congestion;
 mod convergence;
 mod counters;
 mod events;
 mod long_work;
-mod sent_bytes;
 
-pub use congestion::{BottleneckLink, LinkCongestionDetector};
 pub use convergence::{
-    CONVERGENCE_PATIENCE, ClusterEvidence, ClusterState, Convergence, ConvergenceCause, ConvergenceTracker,
-    LaggingLane, LaneProgress, MemberEvidence, OverdueLag, RECENT_CONVERGENCES_MAX,
+    ClusterEvidence, ClusterState, Convergence, ConvergenceCause, ConvergenceTracker, LaggingLane,
+    LaneProgress, MemberEvidence, OverdueLag, RECENT_CONVERGENCES_MAX,
 };
-pub use counters::{ClusterCounters, ForwardCounters};
+pub use counters::ClusterCounters;
 pub use events::{
     ClusterEventLog, EventSubject, NewClusterEvent, Newest, RecordedClusterEvent, SessionMoveResult,
 };
 pub use long_work::{LongWork, LongWorkKind, estimate_seconds_left};
-pub use sent_bytes::{SentByteCounters, TcpWireMeter};

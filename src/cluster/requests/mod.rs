@@ -18,6 +18,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use rumormq_machine::{clock, spawn};
+use rumormq_network::{ClusterTransport, Peer, Standing};
 use rumormq_wire::forward::append_skippable;
 use rumormq_wire::kind;
 use serde::{Deserialize, Serialize};
@@ -26,9 +27,6 @@ use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{sleep_until, timeout, timeout_at};
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::membership::{Peer, Standing};
-use crate::cluster::network::link_state::is_slow;
-use crate::cluster::transport::ClusterTransport;
 pub use dispatcher::{PEER_RESPONSE_BYTES_MAX, PeerRequestDispatcher};
 pub use request::{
     InterNodeRequest, NoResponseReason, RequestClass, RequestFormat, decode_response, encode_request,
@@ -178,19 +176,20 @@ impl InterNodeRequests {
             timeout_at(clock::timer(deadline), self.classes[request.class as usize].asking.acquire()).await;
         let (request, has_permit) = (&request, permit.is_ok());
         // Each member has a window of its own. If all answered at once, they would fill a slow network together.
-        let network = self.transport.conditions();
-        let is_paced = |to: &IncarnationId| {
-            is_slow(network) && self.context.answers(to) && !self.context.is_far(&to.name)
-        };
+        let pacing = self.transport.request_pacing();
+        let is_paced = |to: &IncarnationId| self.context.answers(to) && !self.context.is_far(&to.name);
         let turns = &Semaphore::new(members.len().div_ceil(SLOW_NETWORK_MEMBERS_PER_REQUEST));
         let mut responses = join_all(members.into_iter().map(|(name, start)| async move {
             match start {
-                Ok(start) if has_permit && is_paced(&start) => {
+                Ok(start)
+                    if has_permit
+                        && let Some((extra, turn_time)) = pacing
+                        && is_paced(&start) =>
+                {
                     let turn = turns.acquire().await;
-                    let mut exchange =
-                        pin!(self.exchange(start, request, deadline + 2 * network.unseen_queue()));
+                    let mut exchange = pin!(self.exchange(start, request, deadline + extra));
                     // A member that takes long is probably busy, so the next one is asked meanwhile.
-                    let early = timeout(network.unseen_queue() / 2 + 2 * network.delay, &mut exchange).await;
+                    let early = timeout(turn_time, &mut exchange).await;
                     drop(turn);
                     (name, if let Ok(response) = early { response } else { exchange.await })
                 }

@@ -1,4 +1,4 @@
-//! The trait for requests between nodes, and their encoding. Several formats exist for compatibility with protocol 8.
+//! The trait for requests between nodes, and their encoding. The format of each request is part of the link protocol.
 
 use std::time::Duration;
 

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use rumormq_custody::NodePhase;
 use rumormq_gossip::{IncarnationId, LaneLag, MemberState, NodeName};
 use rumormq_machine::clock;
+use rumormq_network::Standing;
 
 use super::ReplicatedSets;
-use crate::cluster::membership::Standing;
 use crate::cluster::observe::{ClusterEvidence, Convergence, LaggingLane, LaneProgress, MemberEvidence};
 
 impl ReplicatedSets {
@@ -64,7 +64,7 @@ impl ReplicatedSets {
             is_joining,
             is_stranded: self.transport.is_stranded(),
             round_trip: self.context.round_trip(),
-            gathering: self.transport.conditions().gathering(),
+            gathering: self.transport.gathering(),
         }
     }
 

@@ -33,17 +33,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::{MappedMutexGuard, Mutex, MutexGuard};
 use rumormq_gossip::{IncarnationId, Node, SetId, Winner};
 use rumormq_machine::clock;
 use rumormq_machine::wakeups::AsyncCondvar;
+use rumormq_network::ClusterTransport;
 use tokio::sync::Notify;
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::delivery::forward::ForwardStreams;
 use crate::cluster::observe::ConvergenceTracker;
-use crate::cluster::transport::ClusterTransport;
-use crate::cluster::wan_link::WanLink;
+
 pub use access::AccessWatermark;
 pub use claims::{Claim, ClaimValue, OwnClaimResult, RequestedSessionKind};
 pub use health_watch::ClusterStatusWatcher;
@@ -77,7 +77,7 @@ pub struct ReplicatedSets {
     /// Whether [`ReplicatedSets::has_learnt_withdrawals`] has been true. It then stays true.
     has_learnt_withdrawals: AtomicBool,
     /// Notified when this node has begun a new incarnation, so that the membership protocol restarts with it.
-    restarted: Notify,
+    pub(super) restarted: Notify,
     /// The state of the cluster. All other locks of the cluster may be taken under this one.
     convergence: Mutex<ConvergenceTracker>,
     /// The origins from which publishes may still come.
@@ -127,6 +127,11 @@ impl ReplicatedSets {
     /// Locks the sets, the membership and the link graph for reading. Changes go through
     /// [`ReplicatedSets::with_replication`](crate::cluster::Cluster::with_replication). Do not call this while a client is locked.
     pub(super) fn node(&self) -> impl Deref<Target = Node> + '_ {
+        self.lock_node()
+    }
+
+    /// Like [`ReplicatedSets::node`], for the network, which also polls the sets.
+    pub(super) fn lock_node(&self) -> MappedMutexGuard<'_, Node> {
         MutexGuard::map(self.replication.lock(), |replication| &mut replication.node)
     }
 
@@ -134,25 +139,6 @@ impl ReplicatedSets {
     pub(super) async fn wait_for_work(&self, latest: Instant) {
         let due = self.replication.lock().plan(latest);
         let _ = tokio::time::timeout_at(clock::timer(due), self.due_earlier.notified()).await;
-    }
-
-    /// Returns the next gossip message for a WAN link, of the urgent or of the other sets. A replaced link gets none:
-    /// each message is sent only once, so the new link must carry it.
-    pub(super) fn poll_line(
-        &self,
-        wan_link: &Arc<WanLink>,
-        is_urgent: bool,
-        now: Instant,
-    ) -> Option<rumormq_gossip::Message> {
-        // WAN links are replaced under this lock, so the link cannot change between the check and the poll.
-        let (mut replication, to) = (self.replication.lock(), &wan_link.link.incarnation_id);
-        self.context.sites.wan_link_to(to).filter(|present| Arc::ptr_eq(present, wan_link))?;
-        replication.node.poll_line(to, is_urgent, now)
-    }
-
-    /// Waits until this node has begun a new incarnation while it runs.
-    pub(super) async fn restarted(&self) {
-        self.restarted.notified().await;
     }
 
     /// Returns the hash of all sets, unless they are locked.

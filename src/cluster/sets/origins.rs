@@ -8,11 +8,11 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_custody::SessionStreamPosition;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_network::ClusterTransport;
 use rumormq_wire::origin_id_of;
 
 use crate::cluster::context::ClusterContext;
 use crate::cluster::delivery::forward::ForwardStreams;
-use crate::cluster::transport::ClusterTransport;
 
 /// The origins from which publishes may still come.
 pub(crate) struct PublishOrigins {

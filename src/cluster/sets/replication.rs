@@ -6,13 +6,13 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use rumormq_gossip::probe::NetworkConditions;
 use rumormq_gossip::{
-    Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Message, Node, RestartReason,
-    SetId,
+    Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Node, RestartReason, SetId,
 };
 use rumormq_machine::clock;
 use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
+use rumormq_network::setup::WaitFor;
+use rumormq_network::{LockedSets, Peer, Peers};
 use rumormq_stream::{Receipt, confirm_all};
 use rumormq_wire::forward::append_small_frame;
 use rumormq_wire::gossip::{
@@ -29,11 +29,7 @@ use super::{ReplicatedSets, SetWatcher};
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, RetainedSource};
-use crate::cluster::membership::{Link, Peer, Peers};
-use crate::cluster::network::link_state::is_slow;
-use crate::cluster::network::window::SharedSendWindow;
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
-use crate::cluster::sites::WaitFor;
 
 /// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
 /// of peers that did not confirm it in time.
@@ -52,9 +48,9 @@ pub struct SetReplication {
     /// Whether the set of retained messages that stay within the site has ever been used.
     pub(super) has_local_retained: bool,
     /// The incarnations whose entries in the set of sites have changed since the last review of the sites.
-    pub changed_entries: BTreeSet<IncarnationId>,
+    changed_entries: BTreeSet<IncarnationId>,
     /// The members whose links have changed.
-    pub changed_links: BTreeSet<IncarnationId>,
+    changed_links: BTreeSet<IncarnationId>,
     /// The callbacks that wait until other nodes have this node's changes.
     waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
     /// The members whose latest routes this node lacks. It learns of them from a peer's HELLO when a link opens.
@@ -83,10 +79,6 @@ const ROUTE_WAIT_COOLDOWN: Duration = Duration::from_secs(10);
 /// incarnation is known. They go sooner if the new incarnation says that it no longer needs them.
 const OLD_INCARNATION_EXTRA_HOLD_MAX: Duration = Duration::from_secs(120);
 
-/// The size of a lane's piece on a slow network, in send windows and at least in bytes. Each piece costs a request.
-const SLOW_DELTA_WINDOWS: usize = 4;
-const SLOW_DELTA_BYTES_MIN: usize = 4 << 10;
-
 /// Work to do after the lock is released.
 #[derive(Default)]
 struct EffectsAfterUnlock {
@@ -101,13 +93,64 @@ struct EffectsAfterUnlock {
     news: Vec<NewClusterEvent>,
 }
 
+impl LockedSets for SetReplication {
+    fn node(&mut self) -> &mut Node {
+        &mut self.node
+    }
+
+    fn changed_links(&mut self) -> &mut BTreeSet<IncarnationId> {
+        &mut self.changed_links
+    }
+
+    fn changed_entries(&mut self) -> &mut BTreeSet<IncarnationId> {
+        &mut self.changed_entries
+    }
+
+    fn handle_link_up(
+        &mut self,
+        peer: &IncarnationId,
+        hello: Digest,
+        patience: Instant,
+        now: Instant,
+    ) -> bool {
+        let of_routes = |heads: &[(SetId, Head)]| {
+            [ROUTES_SET, SITE_LOCAL_ROUTES_SET]
+                .map(|of| heads.iter().find(|(set, _)| *set == of).map_or(0, |(_, head)| head.seq))
+        };
+        let written: Vec<_> = hello
+            .applied
+            .iter()
+            .map(|(incarnation_id, heads)| (incarnation_id.clone(), of_routes(heads)))
+            .collect();
+        if !self.node.handle_quiet_link_up(peer.clone(), hello, now) {
+            return false;
+        }
+        // Wait for the routes of all members that the peer knows. A session may have moved from the peer to a third
+        // node, whose route must arrive before the peer's is removed.
+        for (incarnation_id, written) in
+            written.into_iter().filter(|(it, _)| self.node.is_member(it) && it != self.node.me())
+        {
+            self.missing_routes
+                .entry(incarnation_id)
+                .or_insert(MissingRoutes { written, patience })
+                .written = written;
+        }
+        true
+    }
+
+    fn begin_incarnation_after(&mut self, last: Incarnation, now: Instant) {
+        self.restarted.get_or_insert_with(|| self.node.me().clone());
+        self.node.restart_lane(Incarnation(clock::cluster_ms().max(last.0.saturating_add(1))), now);
+    }
+}
+
 impl SetReplication {
     /// Creates empty sets.
     pub fn new(config: &ClusterConfig, now: Instant) -> SetReplication {
         let mut node =
             Node::new(config.gossip.clone(), config.incarnation_id.clone(), &REPLICATED_SET_SPECS, now);
         node.restore_left(&config.remembered.departed);
-        node.limit_lead(crate::cluster::time::MEMBER_CLOCK_LEAD_MAX);
+        node.limit_lead(rumormq_network::MEMBER_CLOCK_LEAD_MAX);
         node.handle_wall_clock(clock::cluster_ms());
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(OLD_INCARNATION_EXTRA_HOLD_MAX));
         node.leave_forgetting_to_caller();
@@ -139,19 +182,12 @@ impl SetReplication {
         }
     }
 
-    /// Handles the measured state of the network. On a slow one, lanes travel in pieces that take a few round trips each.
-    pub fn handle_network(&mut self, network: NetworkConditions, window: &SharedSendWindow) {
-        self.node.handle_network(network.delay, network.pause());
-        self.node.gather_for(network.gathering());
-        let piece = is_slow(network).then(|| (SLOW_DELTA_WINDOWS * window.size()).max(SLOW_DELTA_BYTES_MIN));
-        self.node.limit_delta_bytes(piece);
-    }
-
     /// Keeps a request from being repeated while its answer may be on its way. Call this before a tick.
     pub fn defer_queued_repairs(&mut self, peers: &Peers, now: Instant) {
-        let links = self.node.overdue_repair_sources(now).filter_map(|peer| peers.link_to(&peer.name));
-        for link in Vec::from_iter(links.filter(|link| link.is_full(now))) {
-            self.node.handle_full_link(&link.incarnation_id, now);
+        let full =
+            self.node.overdue_repair_sources(now).filter_map(|peer| peers.end_of_full_link(&peer.name, now));
+        for peer in Vec::from_iter(full) {
+            self.node.handle_full_link(&peer, now);
         }
     }
 
@@ -181,34 +217,6 @@ impl SetReplication {
         let sequence = sequence & !SITE_LOCAL_SEQUENCE_BIT;
         self.waiting.entry((set, sequence)).or_default().push(then);
         self.node.await_settled(set, sequence, now);
-    }
-
-    /// Notes that a link has opened. Publishes wait until `patience` for the routes that its peer knows. Returns
-    /// `false` if the peer is not admitted.
-    pub fn handle_link_up(&mut self, link: &Link, hello: Digest, patience: Instant, now: Instant) -> bool {
-        let of_routes = |heads: &[(SetId, Head)]| {
-            [ROUTES_SET, SITE_LOCAL_ROUTES_SET]
-                .map(|of| heads.iter().find(|(set, _)| *set == of).map_or(0, |(_, head)| head.seq))
-        };
-        let written: Vec<_> = hello
-            .applied
-            .iter()
-            .map(|(incarnation_id, heads)| (incarnation_id.clone(), of_routes(heads)))
-            .collect();
-        if !self.node.handle_quiet_link_up(link.incarnation_id.clone(), hello, now) {
-            return false;
-        }
-        // Wait for the routes of all members that the peer knows. A session may have moved from the peer to a third
-        // node, whose route must arrive before the peer's is removed.
-        for (incarnation_id, written) in
-            written.into_iter().filter(|(it, _)| self.node.is_member(it) && it != self.node.me())
-        {
-            self.missing_routes
-                .entry(incarnation_id)
-                .or_insert(MissingRoutes { written, patience })
-                .written = written;
-        }
-        true
     }
 
     /// Makes publishes wait, at most until `patience`, for news of the routes of this site's members that seem dead.
@@ -245,12 +253,6 @@ impl SetReplication {
         self.missing_routes.values().any(|routes| now < routes.patience)
     }
 
-    /// Begins a new incarnation of this node, higher than `last`.
-    pub fn begin_incarnation_after(&mut self, last: Incarnation, now: Instant) {
-        self.restarted.get_or_insert_with(|| self.node.me().clone());
-        self.node.restart_lane(Incarnation(clock::cluster_ms().max(last.0.saturating_add(1))), now);
-    }
-
     /// Returns when to do the next periodic work, at the latest at `latest`.
     pub fn plan(&mut self, latest: Instant) -> Instant {
         let due = self.node.poll_needed_timeout().map_or(latest, |timeout| timeout.min(latest));
@@ -277,7 +279,7 @@ impl SetReplication {
         watcher: &Weak<dyn SetWatcher>,
         now: Instant,
     ) -> EffectsAfterUnlock {
-        let ClusterContext { peers, counters, .. } = context;
+        let peers = &context.peers;
         let mut effects = EffectsAfterUnlock::default();
         loop {
             if self.node.poll_member_change() {
@@ -291,17 +293,7 @@ impl SetReplication {
                 context.activity.note();
             }
             let Some((to, message)) = self.node.poll_transmit() else { break };
-            if let Some(wan_link) = context.has_sites().then(|| context.sites.wan_link_to(&to)).flatten() {
-                wan_link.send_gossip(message);
-            } else if let Some(peer) = peers.find(&to.name) {
-                peer.send_on_link(&to, |out| {
-                    let before = out.len();
-                    append_small_frame(out, kind::GOSSIP, &message);
-                    if matches!(message, Message::Delta(_)) {
-                        counters.delta_bytes_out.inc_by((out.len() - before) as u64);
-                    }
-                });
-            }
+            context.send_gossip(&to, message);
         }
         while let Some((to, message)) = self.node.poll_far_message() {
             peers
@@ -309,10 +301,7 @@ impl SetReplication {
                 .inspect(|peer| peer.send(&to, |out| append_small_frame(out, kind::FAR_GOSSIP, &message)));
         }
         if context.has_sites() {
-            self.node
-                .lines_with_work(now)
-                .filter_map(|to| context.sites.wan_link_to(to))
-                .for_each(|wan_link| wan_link.link.wake.notify_one());
+            self.node.lines_with_work(now).for_each(|to| context.wake_wan_link(to));
         }
         // Only now, with their routes out of the trie, may the indexes of the ended incarnations be released for reuse.
         for incarnation_id in &effects.gone {
@@ -563,9 +552,7 @@ impl EffectsAfterUnlock {
             sets.streams.inherit_own(&former, now);
             sets.streams.begin_incarnation(&sets.context.me());
             sets.streams.pause_behind_inherited_streams(&sets.context.me(), now);
-            for link in sets.context.connections() {
-                link.closed.notify_one();
-            }
+            sets.context.close_links();
             sets.watcher.upgrade().inspect(|it| it.handle_own_new_incarnation());
             sets.restarted.notify_one();
             sets.context.changes.note();
@@ -602,7 +589,7 @@ impl SetReplication {
             // End a relayed path that still leads to the ended incarnation, or publishers would wait for it.
             if let Some(peer) = peers
                 .find(&incarnation_id.name)
-                .filter(|it| it.has_way_to(incarnation_id) && it.link().is_none())
+                .filter(|it| it.has_way_to(incarnation_id) && it.link_id().is_none())
             {
                 peer.end_relay_path();
                 peer.handle_liveness(false, now, confirmed);
@@ -618,9 +605,7 @@ impl SetReplication {
         peer.end_relay_path();
         peer.handle_liveness(false, now, confirmed);
         // Close the link. If the node still runs, the next HELLO tells it that it was forgotten.
-        if let Some(link) = peer.link() {
-            link.closed.notify_one();
-        }
+        peer.close_link();
         Some(peer)
     }
 }

@@ -4,13 +4,12 @@ use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::ClusterKeys;
-use rumormq_machine::pki;
 use rumormq_machine::pki::revocation::RevokedCertificates;
-use rumormq_machine::spawn_blocking;
+use rumormq_machine::{pki, spawn_blocking};
+use rumormq_network::setup::{LinkTls, LinkTlsError};
 use tokio::sync::{mpsc, oneshot};
 
 use crate::admin::view::ReloadAnswer;
-use crate::cluster::network::link::{LinkTls, LinkTlsError};
 use crate::config::{Change, Config, ConfigError, Origin};
 use crate::node::listeners::{ReadTls, TlsByListener};
 use crate::node::tls_files::TlsFilesInUse;

@@ -8,6 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use rumormq_gossip::NodeName;
+use rumormq_network::setup::SiteName;
+use rumormq_network::status::ForwardStallReason;
 use rumormq_wire::TrafficPurpose;
 
 use super::overview::ComparedSettings;
@@ -18,8 +20,6 @@ use crate::admin::view::{
     TrafficView, WorkView,
 };
 use crate::broker::{ClusterConfigRevision, UnrevokedEdge};
-use crate::cluster::membership::ForwardStallReason;
-use crate::cluster::sites::SiteName;
 use crate::node::members::names::{NAMES_PER_SENTENCE_MAX, join_names};
 
 /// The age from which messages between live nodes are late, in seconds.

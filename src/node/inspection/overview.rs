@@ -9,6 +9,7 @@ use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 use rumormq_machine::sensitive::{RedactionAudience, Sensitive};
 use rumormq_machine::{clock, spawn, spawn_blocking};
+use rumormq_network::status::LinkConfigConflict;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
@@ -17,7 +18,6 @@ use crate::admin::view::{
     ConvergenceView, DeclinedView, LinkKind, MemberState, MeshView, Missing, NodeOverview, NodeReport,
     OverviewView, PeerStats, WorkView,
 };
-use crate::cluster::transport::LinkConfigConflict;
 use crate::node::members::{convergence, outside_state, sites, state_of, topology};
 use crate::node::requests::GetReport;
 
@@ -345,7 +345,7 @@ impl ConsoleInspector {
             &view,
             &self.node.broker.tables.revisions(),
             &in_force.common.literal_secrets(),
-            &cluster.nodes_partitioned_within_site(),
+            &cluster.network.nodes_partitioned_within_site(),
             &findings::MemberFacts {
                 awaited_cluster: cluster.transport.why_cluster_is_awaited(),
                 old: cluster.context.members_on_previous_release(),

@@ -10,6 +10,7 @@ use std::time::Duration;
 use rumormq_access::token_text::{digest, new_secret};
 use rumormq_gossip::NodeName;
 use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_network::setup::MDNS_SEED;
 use rumormq_storage::store::{DataDir, JOIN_NONCE_FILE, StoreError, StoredIdentity, StoredMembership};
 
 use super::cookies::{CookieList, Cookies};
@@ -17,7 +18,6 @@ use super::exchange::{JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
 use super::newcomer::set_access_decisions_aside;
 use super::redemption::{InvitationRedeemError, redeem};
-use crate::cluster::network::addresses::MDNS_SEED;
 use crate::config::{Config, ConfigError, Origin};
 use crate::node::blocking::blocking;
 use crate::node::{StartError, identity_file};

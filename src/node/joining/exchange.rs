@@ -5,15 +5,15 @@ use std::io;
 use bytes::BytesMut;
 use rumormq_gossip::NodeName;
 use rumormq_gossip::seal::LinkPsk;
+use rumormq_network::protocol::{
+    Halves, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, SecureChannel,
+    respond_to_noise_handshake,
+};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::invitation::{INVITATION_ID_LEN, Invitation};
-use crate::cluster::network::link::{
-    Halves, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, SecureChannel,
-    respond_to_noise_handshake,
-};
 
 /// The most bytes of a message. Each is one record.
 const JOIN_MESSAGE_BYTES_MAX: usize = 16 << 10;

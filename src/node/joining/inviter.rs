@@ -12,6 +12,8 @@ use rumormq_access::token_text::digest;
 use rumormq_gossip::NodeName;
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use rumormq_machine::{SimulatedFuture, clock};
+use rumormq_network::protocol::Halves;
+use rumormq_network::setup::InvitationHandler;
 
 use super::Cookies;
 use super::claims::InvitationClaims;
@@ -20,9 +22,7 @@ use super::invitation::{INVITATION_ADDRESSES_MAX, Invitation};
 use crate::admin::view::{InvitationRequest, InvitationState, InvitationView, NewInvitationView};
 use crate::broker::{Broker, InvitationRecord};
 use crate::cluster::Cluster;
-use crate::cluster::network::link::Halves;
 use crate::cluster::requests::NoResponseReason;
-use crate::cluster::transport::InvitationHandler;
 use crate::node::blocking::blocking;
 use crate::node::configuration::ConfigApplier;
 use crate::node::requests::GetClaims;
@@ -156,7 +156,7 @@ impl Inviter {
     fn addresses(&self) -> Vec<String> {
         let (transport, live) = (&self.cluster.transport, self.cluster.context.roster().live_names());
         let mut addresses = vec![transport.locator.advertised().cluster];
-        let own = transport.locator.book().own().to_vec();
+        let own = transport.locator.own();
         let mut peers = transport.known_peers();
         peers.sort_by_key(|it| !live.contains(&it.name));
         let own = own.iter().take(INVITATION_ADDRESSES_MAX / 2).map(ToString::to_string);

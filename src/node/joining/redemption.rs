@@ -8,10 +8,10 @@ use futures_util::stream::FuturesUnordered;
 use rumormq_machine::backoff::Backoff;
 use rumormq_machine::log_throttle::LogThrottle;
 use rumormq_machine::{clock, socket};
+use rumormq_network::protocol::UnauthenticatedConnection;
 
 use super::exchange::{JoinAnswer, JoinChannel, JoinRefusal, JoinRequest};
 use super::invitation::Invitation;
-use crate::cluster::network::link::UnauthenticatedConnection;
 
 /// The longest time for a connection to open.
 const JOIN_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);

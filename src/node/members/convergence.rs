@@ -6,11 +6,12 @@ use std::collections::BTreeSet;
 
 use rumormq_gossip::NodeName;
 use rumormq_machine::unit::format_span;
+use rumormq_network::status::CONVERGENCE_PATIENCE;
 use rumormq_wire::gossip::REPLICATED_SET_SPECS;
 
 use super::names::join_names;
 use crate::admin::view::{ClusterState, ConvergedView, ConvergenceView, LagView};
-use crate::cluster::observe::{CONVERGENCE_PATIENCE, Convergence, RECENT_CONVERGENCES_MAX};
+use crate::cluster::observe::{Convergence, RECENT_CONVERGENCES_MAX};
 
 /// The most lags that a view has.
 const SHOWN_LAGS_MAX: usize = 32;

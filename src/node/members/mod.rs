@@ -6,9 +6,9 @@ pub(super) mod sites;
 pub(super) mod topology;
 
 use rumormq_gossip::{LinkState, MemberState as State, MemberStatus};
+use rumormq_network::{Roster, Standing};
 
 use crate::admin::view::{LinkKind, MemberState};
-use crate::cluster::membership::{Roster, Standing};
 
 /// Returns how a member is reached, and through which node.
 pub(super) fn link_kind_and_relay(status: &MemberStatus) -> (LinkKind, Option<String>) {

@@ -2,9 +2,10 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use rumormq_network::status::SiteStatus;
+
 use crate::admin::view::{LineView, SiteView, SitesView};
 use crate::cluster::Cluster;
-use crate::cluster::context::SiteStatus;
 use crate::node::requests::{GetSites, split};
 
 /// Returns the sites, with the numbers of all nodes of this one.

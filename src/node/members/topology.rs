@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use rumormq_gossip::{MemberState, NodeName};
+use rumormq_network::status::PathStatus;
 use rumormq_wire::TrafficPurpose;
 
 use crate::admin::view::{BottleneckView, LinkView, PathView};
-use crate::cluster::network::link_state::PathStatus;
 use crate::cluster::{Cluster, ClusterStatus};
 
 /// The path to each other live member, or `None` if there is none.

@@ -2,10 +2,11 @@
 
 use std::time::Instant;
 
+use rumormq_network::Peer;
 use rumormq_storage::backlog::BacklogSize;
 
 use super::page::MetricsPage;
-use crate::cluster::{Cluster, Peer};
+use crate::cluster::Cluster;
 
 impl MetricsPage {
     pub fn forwards(&mut self, cluster: &Cluster, now: Instant) {

@@ -1,9 +1,9 @@
 //! Metrics of the cluster's members and of the links to them.
 
 use rumormq_gossip::{LinkState, MemberState, MemberStatus};
+use rumormq_network::{Roster, Standing};
 
 use super::page::MetricsPage;
-use crate::cluster::membership::{Roster, Standing};
 use crate::cluster::{Cluster, ClusterStatus, state_label};
 
 impl MetricsPage {

@@ -85,7 +85,7 @@ pub(super) fn render_prometheus_metrics(
     #[cfg(target_os = "linux")]
     page.0.extend(process::collect_process_metrics());
     page.0.extend(broker.context.metrics.registry.gather());
-    page.0.extend(cluster.context.counters.registry.gather());
+    page.0.extend(cluster.context.network.counters.registry.gather());
     // Families without a metric are left out, because the encoder refuses them.
     let mut families: BTreeMap<String, MetricFamily> = BTreeMap::new();
     for mut family in page.0.into_iter().filter(|family| !family.get_metric().is_empty()) {

@@ -3,10 +3,9 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use rumormq_gossip::MemberState;
+use rumormq_network::status::{SiteStatus, WanLinkCounters};
 
 use super::page::MetricsPage;
-use crate::cluster::context::SiteStatus;
-use crate::cluster::wan_link::WanLinkCounters;
 use crate::cluster::{Cluster, ClusterStatus};
 
 type SiteGaugeGetter = fn(&SiteStatus) -> f64;

@@ -5,14 +5,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Incarnation, NodeName};
 use rumormq_mqtt::topic::Topic;
+use rumormq_network::setup::{AdvertisedAddresses, OwnAddressSettings};
 use rumormq_storage::store::StoredIdentity;
 
 use super::super::{OwnAddresses, cluster_config};
 use super::render_prometheus_metrics;
 use crate::broker::{Broker, Limits};
 use crate::cluster::Cluster;
-use crate::cluster::network::addresses::OwnAddressSettings;
-use crate::cluster::network::link::AdvertisedAddresses;
 use crate::config::Config;
 
 /// Run this in a release build, on one core: `cargo test --release --lib a_scrape -- --ignored --nocapture`.

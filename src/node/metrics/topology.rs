@@ -1,8 +1,9 @@
 //! Metrics of this node's links, and of its paths to the other members.
 
+use rumormq_network::status::SharedSendWindow;
+
 use super::page::MetricsPage;
 use crate::admin::view::LinkView;
-use crate::cluster::network::window::SharedSendWindow;
 use crate::node::members::topology::MemberPaths;
 
 impl MetricsPage {

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rumormq::cluster::network::link::{
-    AdvertisedAddresses, EstablishedStream, LinkCredentials, LinkHello, SUPPORTED_PROTOCOLS, shake_hands,
-};
 use rumormq_gossip::{Digest, Incarnation, IncarnationId, NodeName};
+use rumormq_network::protocol::{
+    EstablishedStream, LinkCredentials, LinkHello, SUPPORTED_PROTOCOLS, shake_hands,
+};
+use rumormq_network::setup::AdvertisedAddresses;
 use support::processes::{Launch, await_converged};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Runtime;

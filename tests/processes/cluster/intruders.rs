@@ -4,12 +4,13 @@ use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream, UdpSocket};
 use std::time::Duration;
 
-use rumormq::cluster::network::link::{
-    AdvertisedAddresses, LinkHello, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator,
-    SUPPORTED_PROTOCOLS, SecureChannel, prologue,
-};
 use rumormq_gossip::seal::{ClusterKeys, Cookie};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_network::protocol::{
+    LinkHello, LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN, NoiseInitiator, SUPPORTED_PROTOCOLS,
+    SecureChannel, prologue,
+};
+use rumormq_network::setup::AdvertisedAddresses;
 use rumormq_wire::{frame, kind};
 use support::client::Q1;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits};

@@ -10,13 +10,14 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
-use rumormq::cluster::network::hop::{HopDecoderOutput, SlowHopReader};
-use rumormq::cluster::network::link::{
-    AdvertisedAddresses, LinkError, LinkHello, LinkSecurityPreamble, ProtocolRange, SUPPORTED_PROTOCOLS,
-};
-use rumormq::cluster::network::link_state::FAST;
 use rumormq::codec::packet::{Packet, Publish, QoS};
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_network::LinkError;
+use rumormq_network::protocol::{
+    HopDecoderOutput, LinkHello, LinkSecurityPreamble, ProtocolRange, SUPPORTED_PROTOCOLS, SlowHopReader,
+};
+use rumormq_network::setup::AdvertisedAddresses;
+use rumormq_stream::PathDelay;
 use rumormq_wire::{frame, kind};
 use serde_json::json;
 use support::client::{Client, Q0, Q1, Q2, ack, lasting, options, publish};
@@ -314,7 +315,7 @@ fn additions_of_later_versions_are_skipped() {
 
 #[test]
 fn additions_of_later_versions_are_skipped_on_a_slow_link() {
-    check_that_additions_are_skipped(4 * FAST);
+    check_that_additions_are_skipped(4 * PathDelay::LAN_ROUND_TRIP_MAX);
 }
 
 fn check_that_additions_are_skipped(handshake: Duration) {

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use rumormq::cluster::network::link::{
-    AdvertisedAddresses, EstablishedStream, HandshakeError, LinkCredentials, LinkHello, LinkTls,
-    LinkTlsFiles, SUPPORTED_PROTOCOLS, shake_hands,
-};
 use rumormq::codec::packet::QoS::{AtMostOnce, ExactlyOnce};
 use rumormq_gossip::seal::LinkPsk;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
+use rumormq_network::protocol::{
+    EstablishedStream, HandshakeError, LinkCredentials, LinkHello, SUPPORTED_PROTOCOLS, shake_hands,
+};
+use rumormq_network::setup::{AdvertisedAddresses, LinkTls, LinkTlsFiles};
 use support::certificates::{Authority, Identity};
 use support::client::Q1;
 use support::processes::netns::Network;
@@ -343,8 +343,9 @@ fn a_node_with_a_revoked_certificate_loses_its_links() {
 #[test]
 #[ignore = "slow"]
 fn p7_bounded_nonsense_in_place_of_tls() {
-    use rumormq::cluster::network::link::LinkSecurityPreamble;
     use std::io::{Read, Write};
+
+    use rumormq_network::protocol::LinkSecurityPreamble;
     let authority = Authority::new();
     let identity = authority.node("n", &["127.0.0.1"], None);
     let launch = |name| within_tls(Launch::new(name).cookie(COOKIE), &identity, &authority.certificate());

@@ -6,9 +6,9 @@ use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-use rumormq::cluster::network::link::{LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN};
 use rumormq::codec::packet::{Connect, Publish};
 use rumormq_access::token_text;
+use rumormq_network::protocol::{LinkSecurityPreamble, NOISE_HANDSHAKE_MESSAGE_LEN};
 use support::client::{Client, Q1, connect, lasting, options, publish, tcp};
 use support::directory::Directory;
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, released};

@@ -1,10 +1,10 @@
 //! Links within a site and between sites on networks with delay, jitter, loss and a small MTU. Each test prints its figures.
 
-use rumormq::cluster::network::link_state::TransportChoice;
 use rumormq::codec::packet::ProtocolVersion;
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;
 use rumormq_machine::sensitive::RedactionAudience;
+use rumormq_network::setup::TransportChoice;
 use support::random::Random;
 
 use crate::harness::isolation::{isolated, isolated_with};
@@ -243,8 +243,18 @@ fn a_link_returns_to_tcp_without_a_death_when_udp_stops() {
         let mut script = start(seed, named("mobile"), |_| {});
         let (subscriber, publisher) =
             (script.subscriber(2, "subscriber", "t"), script.client(1, "publisher"));
-        let transport =
-            |it: &mut Script| Some(it.nodes.cluster(1).context.peer(&name_of(2))?.link()?.transport.name());
+        let transport = |it: &mut Script| {
+            Some(
+                it.nodes
+                    .cluster(1)
+                    .context
+                    .link_statuses()
+                    .iter()
+                    .find(|it| it.peer.name == name_of(2))?
+                    .transport
+                    .name(),
+            )
+        };
         (0..9).for_each(|at| publisher.send("t", &noise(&mut Random::of(seed, at), 500_000)));
         script.awaits("QUIC", MINUTE, |it| transport(it) == Some("quic"));
         script.nodes.world.run(1_000);

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use rumormq_custody::{NodePhase, StreamRetentionPinId};
 use rumormq_gossip::IncarnationId;
 use rumormq_machine::clock;
+use rumormq_network::Peer;
 use rumormq_wire::handover::{HandoverMessage, SessionOfferMessage};
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
@@ -21,7 +22,6 @@ use crate::cluster::custody::fences::{
     FENCE_LIVENESS_CHECK_EVERY, InFlightPublishWaitResult, PublishFenceReply,
 };
 use crate::cluster::host::{DepartingSessionHandle, SessionPortion};
-use crate::cluster::membership::Peer;
 use crate::cluster::observe::SessionMoveResult;
 use crate::cluster::sets::Claim;
 
@@ -47,7 +47,7 @@ pub(super) async fn run(
     handovers.arrivals.finished(&id).await;
     // A starting node waits for direct links. Peers drop relayed frames from a node that they have not met, and the
     // retry takes seconds.
-    let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link().is_none();
+    let is_relayed = |peer: &Arc<Peer>| peer.is_reachable() && peer.link_id().is_none();
     let lacks_link = || {
         handovers.context.phase() == NodePhase::Restored
             && handovers.context.peers.all().iter().any(is_relayed)

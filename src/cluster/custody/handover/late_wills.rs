@@ -10,10 +10,10 @@ use parking_lot::Mutex;
 use rumormq_gossip::{NodeName, Stamp};
 use rumormq_machine::clock;
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_network::Peer;
 use rumormq_wire::custody::CustodyMessage;
 
 use super::Handovers;
-use crate::cluster::membership::Peer;
 use crate::cluster::sets::{Claim, RetainedWriteOrder};
 
 /// The most wills that are remembered. If there are more, the oldest is forgotten.
@@ -50,7 +50,7 @@ impl Handovers {
         let is_silent = |peer: &&Arc<Peer>| {
             !peer.is_far()
                 && peer
-                    .link()
+                    .link_id()
                     .and(peer.destination())
                     .is_none_or(|incarnation_id| !peer.answers(&incarnation_id))
         };

@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_gossip::{Stamp, Written};
+use rumormq_network::Peer;
 use rumormq_wire::handover::HandoverMessage;
 use tokio::sync::watch;
 
 use super::Handovers;
-use crate::cluster::membership::Peer;
 use crate::cluster::sets::{Claim, OwnClaimResult, RequestedSessionKind};
 
 /// The error for a connection whose client has opened a newer one.

@@ -50,6 +50,7 @@ use rumormq_custody::{
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::clock;
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
+use rumormq_network::ClusterTransport;
 use rumormq_wire::custody::{CustodyMessage, ReplicaMessage};
 use rumormq_wire::gossip::ROUTES_SET;
 use rumormq_wire::{PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY};
@@ -64,7 +65,6 @@ use crate::cluster::custody::readers::CatchUpReaders;
 use crate::cluster::delivery::forward::ForwardStreams;
 use crate::cluster::delivery::shared::SharedMessageStore;
 use crate::cluster::sets::ReplicatedSets;
-use crate::cluster::transport::ClusterTransport;
 pub(in crate::cluster) use blocks::{fetch_blocks, run_block_garbage_collection};
 use own::OwnReplica;
 pub use own::{OwnKeeperState, ReplicaAnswer, ReplicaScope, ReplicaTarget};
@@ -233,21 +233,13 @@ impl Replicas {
             }
             CustodyMessage::Routes(routes) => self.streams.handle_routes_reply(from, routes),
             CustodyMessage::RoomForRecords(bytes) => self.handle_history_capacity(from, bytes),
-            CustodyMessage::Reserved | CustodyMessage::Reserved2 => {}
+            CustodyMessage::Reserved | CustodyMessage::Reserved1 | CustodyMessage::Reserved2 => {}
             CustodyMessage::Accounted(found, disk) => {
                 lost_sessions::report_skipped_sessions_lost(&self.context, &self.sets, from, &found, &disk);
                 lost_sessions::report_sessions_lost_before(&self.context, &self.sets, from, &found)
             }
             CustodyMessage::LastStarts(starts) => {
                 self.context.update_roster(|roster| starts.iter().for_each(|it| roster.handle_hearsay(it)))
-            }
-            CustodyMessage::LostClaims(claims) => {
-                // A node of protocol 8 does not name the lost node, so the notice names the sessions' new owner.
-                lost_sessions::report_replaced_sessions_lost(
-                    &self.context,
-                    self.context.name_of_node(),
-                    &claims,
-                );
             }
             CustodyMessage::LostClaimsOf(of, claims) => {
                 lost_sessions::report_replaced_sessions_lost(&self.context, &of, &claims);

@@ -129,8 +129,8 @@ impl Replicas {
     pub fn way_to(&self, ReplicaTarget { keeper, .. }: &ReplicaTarget) -> KeeperPathState {
         let peer = self.context.peer(&keeper.name);
         let stall = peer.as_ref().map(|it| it.delay().stall).unwrap_or_default();
-        let link = peer.filter(|it| it.destination_and_first_relay().is_none()).and_then(|it| it.link());
-        let is_one_way = link.as_ref().is_some_and(|it| it.pings.lock().may_be_one_way(clock::now()));
+        let link = peer.and_then(|it| it.direct_link());
+        let is_one_way = link.is_some_and(|(_, is_one_way)| is_one_way);
         KeeperPathState {
             is_reachable: self.context.is_reachable(keeper),
             answers: self.context.answers(keeper) && !is_one_way,
@@ -138,7 +138,7 @@ impl Replicas {
             wan_link: self.context.is_far(&keeper.name).then(|| self.context.round_trip_to(keeper)),
             round_trip: self.context.round_trip_to(keeper),
             stall,
-            link: link.map(|it| it.id),
+            link: link.map(|(id, _)| id),
         }
     }
 

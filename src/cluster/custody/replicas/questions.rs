@@ -94,7 +94,7 @@ impl<'a> PeerQuestionRounds<'a> {
         let (number, (sender, mut arrivals)) =
             (context.number(), mpsc::channel(UNREAD_ANSWERS_PER_NODE_MAX * nodes.len().max(1)));
         let send = |to: &IncarnationId| context.tell(to, &CustodyMessage::Ask(number, question.clone()));
-        let way_to = |to: &IncarnationId| match context.peers.link_to(&to.name).and(context.way_to(to)) {
+        let way_to = |to: &IncarnationId| match context.peers.linked(&to.name).and(context.way_to(to)) {
             _ if !context.answers(to) || !context.is_protocol_compatible(to) => QuestionPath::Silent,
             Some((link, route)) => QuestionPath::Link(link, route),
             None => QuestionPath::Indirect,

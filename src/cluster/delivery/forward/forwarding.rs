@@ -1,5 +1,5 @@
 //! Chooses what enters and leaves the forward buffers. Each [`Peer`] has one: its
-//! [`ForwardStream`](super::stream::ForwardStream). All buffers are limited together.
+//! [`ForwardStream`](rumormq_stream::ForwardStream). All buffers are limited together.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use rumormq_gossip::IncarnationId;
 use rumormq_mqtt::message::Message;
+use rumormq_network::{Destinations, Peer};
 use rumormq_router::PeerSet;
 use rumormq_storage::backlog::{CountedPublishIds, LossReason, Overflow, trace_publish_identity};
 use rumormq_stream::{Receipt, confirm_all};
@@ -15,7 +16,6 @@ use rumormq_wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumb
 use super::inherited::ForwardStreamId;
 use super::loss_alarms::DroppedForwards;
 use super::streams::ForwardStreams;
-use crate::cluster::membership::{Destinations, Peer};
 
 /// Most bytes that the fullest buffer drops at once when all buffers together hold too much.
 const FORWARD_DROP_BATCH_BYTES_MAX: usize = 1 << 20;

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::clock;
 use rumormq_mqtt::message::PortableMessage;
+use rumormq_network::Peer;
 use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MessageRun,
 };
@@ -16,7 +17,6 @@ use rumormq_wire::{HEIR_OF_ORIGINS_KEY, origin_id_of, write_origins};
 
 use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
-use crate::cluster::membership::Peer;
 
 /// A path with at least this round trip may have little bandwidth, so a batch is repeated only if it is known to be
 /// lost.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use rumormq_gossip::NodeName;
 use rumormq_machine::clock::{self, InstantWallConverter};
 use rumormq_machine::spawn;
+use rumormq_network::Peer;
 use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, BlockStore, ClockSteps, CountedPublishIds, LossReason, MessageRun,
 };
@@ -13,7 +14,6 @@ use rumormq_stream::{Forward, confirm_all};
 
 use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
-use crate::cluster::membership::Peer;
 
 async fn load_paged_out_forwards(blocks: Arc<BlockStore>, peer: Arc<Peer>, run: MessageRun) {
     let (forwards, lost) = blocks.load(run.clone()).await.entries(InstantWallConverter::read());

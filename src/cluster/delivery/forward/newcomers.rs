@@ -56,7 +56,7 @@ impl ForwardStreams {
     }
 
     /// Gives members that joined while this node was down the publishes kept by its earlier incarnations. Members whose
-    /// routes have arrived are switched to normal routing. Called periodically, and before [`NewMembersAndGroups::end`].
+    /// routes have arrived are switched to normal routing. Called periodically, and before [`NewMembersAndGroups::end`](rumormq_network::NewMembersAndGroups::end).
     pub fn review_newcomers(&self, has_routes: impl Fn(&NodeName) -> bool, now: Instant) {
         let (peers, me) = (&self.context.peers, self.context.me());
         let Some((unserved, unrouted)) = peers.newcomers.poll() else { return };

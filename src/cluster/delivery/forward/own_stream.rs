@@ -4,8 +4,9 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_network::{Destinations, Peer};
+
 use super::streams::ForwardStreams;
-use crate::cluster::membership::{Destinations, Peer};
 
 impl ForwardStreams {
     /// Adds this node itself to a publish's destinations. That keeps the publish for a local session which has skipped

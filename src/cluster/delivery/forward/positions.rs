@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use rumormq_custody::SessionStreamPosition;
 use rumormq_gossip::IncarnationId;
+use rumormq_network::Peer;
 use rumormq_wire::origin_id_of;
 
 use super::streams::ForwardStreams;
-use crate::cluster::membership::Peer;
 
 impl ForwardStreams {
     /// Notes that sessions are stored from now on. Other nodes then keep what they have sent until it is stored. The

@@ -7,13 +7,13 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::clock;
+use rumormq_network::Peer;
 use rumormq_storage::backlog::{MessageRun, MessageRunChanges};
 use rumormq_stream::{SavedForward, confirm_all};
 use rumormq_wire::forward::PublishNumberAndStamp;
 
 use super::inherited::ForwardStreamId;
 use super::streams::ForwardStreams;
-use crate::cluster::membership::Peer;
 
 /// The position up to which one batch of changes stores each stream to another node.
 #[derive(Default)]

@@ -9,6 +9,7 @@ use rumormq_custody::StreamRetentionPins;
 use rumormq_gossip::NodeName;
 use rumormq_machine::wakeups::{earliest, next_busy_tick, next_waiting_tick};
 use rumormq_mqtt::message::ApplicationMessage;
+use rumormq_network::{Destinations, Peer};
 use rumormq_router::PeerSet;
 use rumormq_stream::InboundStreams;
 use rumormq_wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
@@ -19,7 +20,6 @@ use super::publications::PublishNumbering;
 use super::saved_forwards::ForwardPersistenceState;
 use super::sieve::ForwardRouteFilters;
 use crate::cluster::context::ClusterContext;
-use crate::cluster::membership::{Destinations, Peer};
 
 /// Publishes on their way from and to other nodes.
 pub struct ForwardStreams {

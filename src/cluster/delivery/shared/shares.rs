@@ -13,6 +13,7 @@ use rumormq_mqtt::message::{
     SharedDeliveryOutcome,
 };
 use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_network::SharedMessageOrigin;
 use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, UNLIMITED,
 };
@@ -23,7 +24,6 @@ use super::named_backlogs::{AppendedJob, NamedBacklogs};
 use super::unacknowledged_shares::{GroupLoad, UnackedSharedMessages};
 use crate::cluster::context::ClusterContext;
 use crate::cluster::host::SharedMessage;
-use crate::cluster::membership::SharedMessageOrigin;
 
 /// Copies of messages that members of shared subscriptions have on other nodes, and messages that wait for a member.
 pub struct SharedMessageStore {
