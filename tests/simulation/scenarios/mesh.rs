@@ -156,10 +156,18 @@ fn a_lossy_link_changes_to_quic_and_back_when_it_is_clean() {
         set_lines(&mut script, &[(1, 2)], Line { loss: 0.3, ..Line::LAN });
         let count = publish_until(&mut script, &publisher, 2_000, |it| quic_links(it, 1) == 1.0);
         let began = script.nodes.world.now();
-        publish_numbers(&mut script, &publisher, 100);
-        // A script looks every 100 ms. TCP would add 200 ms to each exchange that loses a packet, which is every second one.
-        let took = script.nodes.world.now() - began;
-        assert!(took < 100 * 200, "{took} ms");
+        for _ in 0..100 {
+            // `Script::publish` would add 20 or 40 ms, depending on the phase of the simulator's turns.
+            let answers = publisher.answers();
+            publisher.send("a", "x");
+            while publisher.answers() == answers {
+                // TCP would take 200 ms for each loss.
+                assert!(script.nodes.world.now() < began + 100 * 130);
+                script.nodes.world.run(1);
+            }
+        }
+        println!("100 messages in {} ms", script.nodes.world.now() - began);
+        script.nodes.world.run(SOON);
         assert_eq!(script.payloads(&subscriber).len(), count + 100);
         // Any delay varies here, so that datagrams overtake each other. QUIC takes that for loss.
         set_lines(&mut script, &[(1, 2)], Line { delay: 0, ..Line::LAN });
