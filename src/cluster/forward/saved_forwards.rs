@@ -84,10 +84,11 @@ impl ForwardStreams {
         let mut copies = Vec::new();
         let mut save_own = |peer: Arc<Peer>| {
             let (mut stream, key) = (peer.stream(), StoredForwardStreamKey::Own(peer.name()));
+            let before = stream.saved_position();
             let saved =
                 stream.save(|number, forward| save(key, StoredForwardChange::Single(number, forward)));
             save(key, StoredForwardChange::Runs(stream.stored().take_run_changes()));
-            copies.extend(stream.shared_copies_awaiting_save());
+            copies.extend(stream.shared_copies_saved_after(before));
             drop(stream);
             (peer, saved)
         };

@@ -32,14 +32,18 @@ impl ForwardStream {
         self.to_store = self.last;
     }
 
-    /// Returns the copy numbers of the shared-subscription messages whose publishers wait until this node has stored
-    /// them.
-    pub fn shared_copies_awaiting_save(&self) -> impl Iterator<Item = u64> {
-        let forward = |(sequence, _): &(u64, Receipt)| {
-            self.log.loose().get(self.log.index_of(*sequence)).filter(|it| it.sequence == *sequence)
-        };
-        let shares = self.awaiting_storage.iter().filter_map(forward).filter_map(|it| it.shares.as_deref());
+    /// Returns the copy numbers of the shared-subscription messages in the unaccepted forwards that count as stored since
+    /// the position `after`. These copies are stored in place of their forwards, whether or not a publisher waits for that.
+    pub fn shared_copies_saved_after(&self, after: u64) -> impl Iterator<Item = u64> {
+        let forwards = self.log.loose().range(self.log.index_of(self.first.max(after + 1))..);
+        let shares =
+            forwards.take_while(|it| it.sequence <= self.saved).filter_map(|it| it.shares.as_deref());
         shares.flat_map(|shares| &shares.list).map(|share| share.copy)
+    }
+
+    /// Returns the position up to which the stream is stored.
+    pub fn saved_position(&self) -> u64 {
+        self.saved
     }
 
     /// Returns the unaccepted, unstored forwards after the position `after`, up to the first one for which a publisher
@@ -102,7 +106,7 @@ mod tests {
     use std::time::Duration;
 
     use rumormq_mqtt::message::Message;
-    use rumormq_mqtt::topic::Topic;
+    use rumormq_mqtt::topic::{SubscriptionFilter, Topic};
 
     use super::super::ForwardLimits;
     use std::sync::Arc;
@@ -110,7 +114,7 @@ mod tests {
     use super::*;
     use crate::cluster::host::WaitingPublisher;
     use crate::cluster::stream::budget::ForwardBudget;
-    use crate::cluster::wire::forward::PublishNumberAndStamp;
+    use crate::cluster::wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
 
     struct Publisher;
 
@@ -204,5 +208,26 @@ mod tests {
         budget.wait_for_storage(false);
         stream.confirm_overdue_receipts(now, Duration::ZERO, &mut done);
         assert_eq!(done.iter().map(|receipt| receipt.slot).collect::<Vec<_>>(), [1, 2]);
+    }
+
+    /// Without a disk and a keeper, no publisher waits for storage. A later keeper still needs the message.
+    #[test]
+    fn a_shared_message_is_saved_once_although_its_publisher_has_not_waited_for_that() {
+        let (now, budget) = (Instant::now(), Arc::new(ForwardBudget::new(usize::MAX, Arc::default())));
+        let (mut stream, mut done) = (ForwardStream::new(ForwardLimits::default(), budget), Vec::new());
+        let share = Arc::new(SubscriptionFilter::parse("$share/g/t").unwrap());
+        let groups =
+            ForwardTargetGroups { only: true, list: [OwnedGroupDelivery { share, key: 0, copy: 7 }].into() };
+        let message = Arc::new(Message::new(Topic::new("t").unwrap(), ""));
+        let publication = PublishNumberAndStamp { number: 0, retained: None };
+        stream.push(publication, message, Some(Box::new(groups)), Some(receipt(1)), now);
+        let save = |stream: &mut ForwardStream| {
+            let before = stream.saved_position();
+            stream.save(|_, _| {});
+            Vec::from_iter(stream.shared_copies_saved_after(before))
+        };
+        assert_eq!(save(&mut stream), [0; 0]);
+        stream.confirm_overdue_receipts(now, Duration::ZERO, &mut done);
+        assert_eq!((done.len(), save(&mut stream), save(&mut stream)), (1, vec![7], vec![]));
     }
 }
