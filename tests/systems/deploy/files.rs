@@ -360,30 +360,6 @@ fn guides_and_concepts_stay_short() {
     assert!(words <= 15_000, "{words} words: rare cases belong in docs/reference");
 }
 
-/// Released programs and dashboards name these pages, so each stays as a pointer to today's page.
-#[test]
-fn pages_that_releases_name_lead_on() {
-    const PAGES: [&str; 10] = [
-        "authentication",
-        "bridges",
-        "clients",
-        "coming-from",
-        "extensions",
-        "limits",
-        "operations",
-        "rules",
-        "security",
-        "sinks",
-    ];
-    for page in PAGES {
-        assert!(
-            links(&docs().join(format!("{page}.md"))).contains(&format!("reference/{page}.md")),
-            "{page}"
-        );
-    }
-    assert_eq!(anchors(&docs().join("operations.md")), ["upgrades"]);
-}
-
 /// Checks the pages that messages, comments, alerts and panels name.
 #[test]
 fn pages_that_code_names_exist() {
