@@ -186,6 +186,3 @@ pub use registers::{Orphans, Winner};
 pub use set::{Diverged, Gap, ReplicatedSet};
 pub use shared_set::{ElementTooLong, JoinError, SharedSet, SharedSetConfig};
 pub use stamp::Stamp;
-
-/// Another name for [`IncarnationId`], from the CRDT literature.
-pub type ReplicaId = IncarnationId;

@@ -9,16 +9,14 @@ use ::chitchat::ChitchatId;
 use crate::{Incarnation, IncarnationId, NodeName};
 
 const GENERATION_RESTART_BITS: u32 = 20;
-/// Marks a node that answers probes. Release 0.1.3 probes only members with this mark.
-const ANSWERS_PROBES_FLAG: u32 = 1 << (GENERATION_RESTART_BITS - 1);
 
 /// The highest incarnation that fits into a generation.
 pub(super) const MAX_INCARNATION: u64 = Incarnation::MAX.0;
 const _: () = assert!(MAX_INCARNATION == u64::MAX >> GENERATION_RESTART_BITS);
 
-/// Returns the generation of a restart. All restarts beyond half a million share one generation.
+/// Returns the generation of a restart. All restarts beyond a million share one generation.
 pub(super) fn generation(incarnation: Incarnation, restart: u32) -> u64 {
-    let restart = restart.min(ANSWERS_PROBES_FLAG - 1) | ANSWERS_PROBES_FLAG;
+    let restart = restart.min((1 << GENERATION_RESTART_BITS) - 1);
     incarnation.0.min(MAX_INCARNATION) << GENERATION_RESTART_BITS | u64::from(restart)
 }
 

@@ -189,10 +189,6 @@ impl Membership {
         Ok(())
     }
 
-    /// Does nothing.
-    #[deprecated(since = "0.1.4", note = "probes find the neighbours by themselves")]
-    pub fn set_neighbours(&self, _neighbours: Vec<SocketAddr>) {}
-
     /// Replaces the addresses to contact besides the members, each as `HOST:PORT`; see [`MembershipConfig::seeds`].
     pub fn set_seeds(&self, seeds: Vec<String>) {
         self.shared.seeds.send_if_modified(|present| {

@@ -78,10 +78,6 @@ impl BeatExchange {
 }
 
 impl Node {
-    /// Does nothing, because every peer gets beats. Programs of earlier releases call it.
-    #[doc(hidden)]
-    pub fn allow_beats(&mut self, _peer: &IncarnationId) {}
-
     /// Requests the lanes that the greeting of a new link has left out, if this node may lack them.
     pub(super) fn request_lanes_not_in_hello(&mut self, peer: &IncarnationId, hello: &Hello) {
         if digest_has_all_lanes(hello) {
