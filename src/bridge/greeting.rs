@@ -56,7 +56,6 @@ impl ConnAckLimits {
                 is_rumormq: remote_cluster_name(connack).is_some(),
                 cluster: cluster.map(str::to_owned),
                 is_hub: false,
-                refuses_certificates: false,
             },
             receive_maximum,
             session_present: connack.session_present,

@@ -10,7 +10,6 @@ use rumormq_mqtt::codec::packet::{
 };
 use rumormq_mqtt::codec::{self, DecodeError};
 use rumormq_mqtt::topic::Topic;
-use rumormq_rules::sparkplug::SPARKPLUG_CERTIFICATE_PREFIX;
 
 use super::loop_detector::LoopDetector;
 use super::send_window::publish_head;
@@ -39,8 +38,6 @@ pub struct RemoteBroker {
     /// Whether the other broker is the hub of this edge node. Each topic then has one direction, so no message can
     /// loop.
     pub is_hub: bool,
-    /// Whether the other broker is a hub of an earlier release, which would refuse Sparkplug birth certificates.
-    pub refuses_certificates: bool,
 }
 
 /// Forwards packets between this node and the other broker. It renames topics, and drops looping messages.
@@ -303,13 +300,6 @@ impl BridgeRelay {
     }
 
     fn handle_publish(&mut self, from: BridgeSide, publish: &Publish<'_>, now: Instant) {
-        if self.peer.refuses_certificates
-            && publish.topic.is_some_and(|it| it.as_str().starts_with(SPARKPLUG_CERTIFICATE_PREFIX))
-        {
-            // An older hub would refuse this Sparkplug certificate. After its upgrade, the hub gets the certificate
-            // from the comparison of retained messages.
-            return self.ack_to_sender(from, publish.qos, publish.packet_id);
-        }
         let users = &publish.properties.user_properties;
         let (way, back, to) = match from {
             BridgeSide::Local => (&mut self.outward, &self.inward, BridgeSide::Remote),

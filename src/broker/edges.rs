@@ -51,7 +51,7 @@ pub struct EdgeLink {
     pub client: Arc<Client>,
     /// The rights with which the edge was let in. `None` if this node is the edge.
     pub rights: Option<EdgeRights>,
-    /// Whether the edge node has said that it opens a second session for urgent topics. Earlier releases do not.
+    /// Whether the edge node has said that its second session has the urgent topics of its grant.
     pub has_urgent_lane: bool,
     epoch: u64,
     inbox: Mutex<(usize, Vec<Vec<u8>>)>,

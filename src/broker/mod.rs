@@ -93,8 +93,8 @@ use connect::ClientConnector;
 pub use connect::{
     AcceptedConnection, BRIDGE_CLUSTER_PROPERTY, BRIDGE_KEEP_ORDER_PROPERTY, ClientAdmission,
     ClientDrainState, ConnectProgress, ConnectRequest, ConnectionEnding, EDGE_COMPRESSION_PROPERTY,
-    EDGE_GRANT_PROPERTY, EDGE_SPARKPLUG_BIRTHS_PROPERTY, EDGE_URGENT_SESSION_PROPERTY, PendingConnect,
-    ProcessLoadSample, asks_for_compression,
+    EDGE_GRANT_PROPERTY, EDGE_URGENT_SESSION_PROPERTY, PendingConnect, ProcessLoadSample,
+    asks_for_compression,
 };
 use context::FlushAndMetricsBatch;
 pub use context::{BrokerContext, DisconnectReason, Disconnected, Incident, IncidentKind};

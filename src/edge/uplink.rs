@@ -101,11 +101,6 @@ impl Uplink {
         self.dialer.address().clone().into()
     }
 
-    /// Has the next attempt take the same address.
-    pub fn keep_address(&mut self) {
-        self.dialer.keep_address();
-    }
-
     /// Has the next attempt take another address, because the node at this one does not answer.
     pub fn leave_address(&mut self) {
         self.dialer.leave_address();

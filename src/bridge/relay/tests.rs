@@ -44,7 +44,6 @@ fn relay_to(here: LocalLimits, version: ProtocolVersion, cluster: Option<&str>) 
         is_rumormq,
         cluster,
         is_hub: false,
-        refuses_certificates: false,
     };
     BridgeRelay::new(
         BridgedTopics::outward(&topics),

@@ -18,9 +18,8 @@ use super::{BridgeConnectionError, BridgeConnectionPair};
 use crate::bridge::config::{BridgeConfig, BridgeTopic};
 use crate::bridge::gate::BridgeOutboundGate;
 use crate::bridge::greeting::ConnAckLimits;
-use crate::bridge::retained::LocalRetained;
 use crate::bridge::topics::TopicMapping;
-use crate::broker::{EDGE_CONTROL_TOPIC, EDGE_SPARKPLUG_BIRTHS_PROPERTY, EDGE_URGENT_SESSION_PROPERTY};
+use crate::broker::{EDGE_CONTROL_TOPIC, EDGE_URGENT_SESSION_PROPERTY};
 use crate::edge::{UPLINK_KEEP_ALIVE, Uplink};
 use crate::net::packet_stream::PacketStream;
 
@@ -141,20 +140,8 @@ impl BridgeConnectionPair {
             EdgePriorityLane::Urgent => {
                 known.extend(urgent.filter(|it| !it.1.is_empty()).map(|it| it.1.to_owned()))
             }
-            EdgePriorityLane::Ordinary if states.has_urgent => {}
-            EdgePriorityLane::Ordinary if !self.topics.urgent.is_empty() => {
-                return Err(BridgeConnectionError::NoEdge);
-            }
-            EdgePriorityLane::Ordinary if urgent.next().is_some() => {
+            EdgePriorityLane::Ordinary if !states.has_urgent && urgent.next().is_some() => {
                 return Err(BridgeConnectionError::UrgentSession);
-            }
-            EdgePriorityLane::Ordinary
-                if let messages @ 1.. = self.session(EdgePriorityLane::Urgent).backlog() =>
-            {
-                tracing::warn!(
-                    messages,
-                    "urgent messages wait, because the hub has no lane for them: upgrade the hub"
-                );
             }
             EdgePriorityLane::Ordinary => {}
         }
@@ -165,11 +152,6 @@ impl BridgeConnectionPair {
             limits.session.max_inflight,
         );
         (accepted.peer.is_hub, accepted.peer.is_rumormq) = (true, true);
-        accepted.peer.refuses_certificates = connack
-            .properties
-            .user_properties
-            .iter()
-            .all(|(name, _)| *name != EDGE_SPARKPLUG_BIRTHS_PROPERTY);
         Ok((remote, accepted))
     }
 }

@@ -203,9 +203,6 @@ impl BridgeTask {
         if let Some(urgent) = urgent {
             match urgent.connect(uplink.as_mut(), BridgeConnectProgress::default()).await {
                 Ok(connection) => opened = Some(connection),
-                // A hub of an earlier release refuses a connection for urgent topics. The ordinary connection goes on
-                // to the same address, and learns that from its grant.
-                Err(BridgeConnectionError::NoEdge) => uplink.iter_mut().for_each(Uplink::keep_address),
                 Err(error) => return (EdgePriorityLane::Urgent, error),
             }
         }

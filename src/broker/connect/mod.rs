@@ -38,7 +38,7 @@ pub use drain::ClientDrainState;
 use drain::DrainTargets;
 pub use open::{
     AcceptedConnection, BRIDGE_CLUSTER_PROPERTY, BRIDGE_KEEP_ORDER_PROPERTY, EDGE_COMPRESSION_PROPERTY,
-    EDGE_GRANT_PROPERTY, EDGE_SPARKPLUG_BIRTHS_PROPERTY, EDGE_URGENT_SESSION_PROPERTY, asks_for_compression,
+    EDGE_GRANT_PROPERTY, EDGE_URGENT_SESSION_PROPERTY, asks_for_compression,
 };
 use overload::Overload;
 pub use overload::ProcessLoadSample;

@@ -471,7 +471,8 @@ pub const BRIDGE_KEEP_ORDER_PROPERTY: (&str, &str) = ("rumormq-keep-order", "1")
 pub const EDGE_GRANT_PROPERTY: &str = "rumormq-grant";
 
 /// The user property of CONNACK with which a hub says that it accepts Sparkplug birth certificates from an edge node.
-pub const EDGE_SPARKPLUG_BIRTHS_PROPERTY: &str = "rumormq-certificates";
+/// An edge node of 0.1.4 sends none without it.
+const EDGE_SPARKPLUG_BIRTHS_PROPERTY: &str = "rumormq-certificates";
 
 /// The user property about an edge node's second session, which carries urgent topics. In the CONNECT of the ordinary
 /// session, it has the checksum of the urgent session's filters. In CONNACK, an empty value says that the urgent

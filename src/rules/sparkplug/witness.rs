@@ -1,4 +1,4 @@
-//! Finds the birth of data that has crossed the link of an edge without a mark, such as that of an earlier release.
+//! Finds the birth of data that has crossed the link of an edge without a mark.
 //!
 //! Births have QoS 0. Any may have been lost between two connections, and one may overtake data that has waited.
 
