@@ -128,7 +128,6 @@ pub struct MemberView {
     /// How far this node has applied each of its replicated sets, by the set's name. `routes` is one of them.
     pub sets: BTreeMap<String, SetView>,
     /// The node that holds the replica of its sessions.
-    #[serde(default)]
     pub copy: Option<String>,
 }
 

@@ -16,13 +16,10 @@ pub struct BacklogsView {
     /// Acknowledged messages that are lost, as far as no operator has said to have seen that.
     pub unseen_losses: u64,
     /// Those of them that are only possibly lost.
-    #[serde(default)]
     pub possible_losses: u64,
     /// The first 16 receivers of these losses.
-    #[serde(default)]
     pub losses: Vec<LossView>,
     /// The nodes of the cluster of which it is unknown whether messages are gone with them, as far as no operator has seen that.
-    #[serde(default)]
     pub unknown_losses: Vec<UnknownLossView>,
     /// The time of the last loss, in milliseconds since 1970; null if there is none.
     pub last_loss_ms: Option<u64>,

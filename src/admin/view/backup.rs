@@ -133,10 +133,8 @@ pub struct RestoredView {
     /// Retained messages that have expired, or whose topic has one already.
     pub retained_kept: usize,
     /// Users and bans that were added.
-    #[serde(default)]
     pub access: usize,
     /// Users and bans that exist already, or have ended.
-    #[serde(default)]
     pub access_kept: usize,
     /// Messages that are left out, because they are larger than any packet. The node's log has their topics.
     #[serde(default)]
@@ -152,6 +150,5 @@ pub struct ImportedView {
     pub restored: RestoredView,
     /// The number of sessions that are left out because their clients have other sessions by now. The rest of
     /// `sessions_kept` are those of the backup themselves.
-    #[serde(default)]
     pub sessions_replaced: Option<usize>,
 }

@@ -53,7 +53,6 @@ pub struct ClientView {
     /// Whether a will is published if its connection is lost.
     pub will: bool,
     /// The node that holds the replica of the session; null if there is none, and if the session ends with its connection.
-    #[serde(default)]
     pub copy: Option<String>,
 }
 

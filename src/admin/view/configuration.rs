@@ -31,13 +31,10 @@ pub struct RevisionView {
     /// The named operator, or else the author that the request has stated, with the address from which it came.
     pub by: String,
     /// The authenticated operator, as in the audit log; empty if a node of 0.1.1 or an import has made the revision.
-    #[serde(default)]
     pub operator: String,
     /// The settings and tables that it adds, changes and removes.
-    #[serde(default)]
     pub changes: String,
     /// The earlier revision whose text it has, if it is a rollback.
-    #[serde(default)]
     pub restores: Option<String>,
     /// The node that was asked.
     pub node: String,
@@ -154,13 +151,10 @@ pub struct AppliedView {
     /// The changed lines, as a unified diff; empty if there are none.
     pub difference: String,
     /// The access rules, settings and tables that are no longer there.
-    #[serde(default)]
     pub removes: Vec<String>,
     /// The stored data that the change deletes, each with the time for which that waits.
-    #[serde(default)]
     pub deletes: Vec<String>,
     /// The probable mistakes of the text. It is applied all the same.
-    #[serde(default)]
     pub warnings: Vec<String>,
     /// The nodes that have not checked the text, or have not confirmed it. They get it as soon as they can be reached.
     pub missing: Vec<Missing>,

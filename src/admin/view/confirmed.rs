@@ -13,6 +13,5 @@ pub struct Confirmed<T> {
     #[serde(flatten)]
     pub change: T,
     /// Nodes that have not confirmed the change, with the reasons. They get it as soon as they can be reached.
-    #[serde(default)]
     pub missing: Vec<Missing>,
 }

@@ -41,7 +41,6 @@ pub struct DiagnosisView {
     /// Its latest disconnects and refusals, the latest first.
     pub incidents: Vec<IncidentView>,
     /// The publishes of the last ten minutes that it would have got, and that were denied to their senders.
-    #[serde(default)]
     pub denied_publishes: Vec<DeniedPublishView>,
     /// The nodes that have not answered.
     pub missing: Vec<Missing>,
@@ -72,7 +71,6 @@ pub struct CheckedSubscription {
     /// The reason why the client may not read some or all of its topics.
     pub denied: Option<String>,
     /// The reason why it looks like a mistyped subscription to a queue or a history.
-    #[serde(default)]
     pub doubt: Option<String>,
 }
 
@@ -178,25 +176,18 @@ pub struct RightsView {
     /// The reason if it may not.
     pub reason: Option<String>,
     /// Whether the caller may see the configuration, the operators and the audit log.
-    #[serde(default)]
     pub may_inspect: bool,
     /// Whether the caller may see payloads and trace.
-    #[serde(default)]
     pub may_see_payloads: bool,
     /// Whether the caller may publish.
-    #[serde(default)]
     pub may_publish: bool,
     /// The name of the caller in the audit log.
-    #[serde(default)]
     pub operator: String,
     /// The role of a named operator.
-    #[serde(default)]
     pub role: Option<super::Role>,
     /// Whether the caller has logged in with a password.
-    #[serde(default)]
     pub has_login: bool,
     /// Whether the caller has given an operator's API token.
-    #[serde(default)]
     pub has_token: bool,
 }
 
@@ -246,7 +237,6 @@ pub struct TestResult {
     /// The first 20 rows; null if no filter matches the topic, or the statement fails.
     pub rows: Option<Vec<serde_json::Value>>,
     /// The number of all rows.
-    #[serde(default)]
     pub row_count: usize,
     /// The reason why it fails.
     pub failure: Option<String>,

@@ -50,7 +50,6 @@ pub struct RecordsPage {
     /// The `cursor` for the next page; null on the last page.
     pub next: Option<String>,
     /// The times in which records are lost, or were deleted before their `max_age`.
-    #[serde(default)]
     pub gaps: Vec<GapView>,
     /// The nodes whose records may be missing.
     pub missing: Vec<Missing>,

@@ -91,7 +91,6 @@ pub struct InvitationList {
     #[serde(flatten)]
     pub all: InvitationsView,
     /// The identifiers of those that are for images.
-    #[serde(default)]
     pub for_images: Vec<String>,
 }
 

@@ -20,8 +20,7 @@ pub struct OverviewView {
     pub cluster: String,
     /// One sentence that says whether all is well, and if not, what is worst.
     pub summary: String,
-    /// The state of the cluster, from the views of all nodes that answer. It is null if the node runs an earlier release.
-    #[serde(default)]
+    /// The state of the cluster, from the views of all nodes that answer.
     pub convergence: Option<ConvergenceView>,
     /// All that needs attention, the worst first.
     pub findings: Vec<Finding>,
@@ -46,9 +45,7 @@ pub struct Finding {
     pub text: String,
     /// A sentence with the next step.
     pub advice: String,
-    /// Its entry in the manual, such as `docs/guides/troubleshooting.md#a-backlog-grows`. It is empty if the node runs an
-    /// earlier release.
-    #[serde(default)]
+    /// Its entry in the manual, such as `docs/guides/troubleshooting.md#a-backlog-grows`.
     pub help: String,
 }
 
@@ -59,7 +56,6 @@ pub struct NodeOverview {
     /// Its name.
     pub name: String,
     /// Its address for other nodes, as last known.
-    #[serde(default)]
     pub address: Option<String>,
     /// Its site.
     pub site: String,
@@ -98,80 +94,60 @@ pub struct BottleneckView {
 pub struct NodeReport {
     /// Its statistics. `peers` has only the eight busiest members, and those that are unreachable, behind or waited for.
     pub stats: NodeStats,
-    /// The state of the cluster as it knows it; null if it runs an earlier release.
-    #[serde(default)]
+    /// The state of the cluster as it knows it.
     pub convergence: Option<ConvergenceView>,
     /// The members of its site that have not confirmed all of its changes, each with the number of those changes. It includes
     /// changes in transit, and unreachable members.
-    #[serde(default)]
     pub unconfirmed_changes: BTreeMap<String, u64>,
     /// The processor time of its process, in seconds.
-    #[serde(default)]
     pub processor_seconds: Option<f64>,
     /// The resident memory of its process.
-    #[serde(default)]
     pub memory_bytes: Option<u64>,
     /// The name and the address of each of its listeners.
-    #[serde(default)]
     pub listeners: Vec<(String, String)>,
     /// The rows that wait on it for sinks.
-    #[serde(default)]
     pub waiting_rows: u64,
     /// Its links within its site.
-    #[serde(default)]
     pub links: Option<Vec<LinkView>>,
     /// Its paths to the members in `stats.peers`.
-    #[serde(default)]
     pub paths: Vec<PathView>,
     /// The live members to which it has had no path for five seconds.
-    #[serde(default)]
     pub without_path: Vec<String>,
     /// The live members to which its messages do not advance, each with the cause: `long_message`, `blocked` or `unconfirmed`.
-    #[serde(default)]
     pub stalled: BTreeMap<String, String>,
     /// Its worst link on which messages wait because the network is full; null if there is none.
-    #[serde(default)]
     pub bottleneck: Option<BottleneckView>,
     /// Its queues that are stuck or have dead letters.
-    #[serde(default)]
     pub queues: Vec<QueueStateView>,
     /// The changes of routes that it has made since its start.
     pub changes: u64,
     /// The node that has its replica.
     pub copy: Option<String>,
     /// The eight largest backlogs of other nodes for whose replicas it has no room.
-    #[serde(default)]
     pub declined: Vec<DeclinedView>,
     /// Its work on sessions that has lasted for two seconds.
-    #[serde(default)]
     pub work: Vec<WorkView>,
     /// The other sites, with this node's own part of their numbers.
     pub sites: Vec<SiteView>,
     /// The used share of its fuller budget for backlogs, from 0 to 1.
     pub budget_used: f64,
     /// Whether its disk fails or is nearly full, so that it refuses publishes for persistent sessions.
-    #[serde(default)]
     pub lacks_disk: bool,
     /// The milliseconds by which its machine's clock is ahead of the cluster's time, if it was wrong in the last ten minutes.
-    #[serde(default)]
     pub wrong_clock_ms: Option<i64>,
     /// The limit because of which it refuses new clients.
     pub refusing: Option<String>,
     /// Acknowledged messages that are lost, as far as no operator has seen that.
     pub unseen_losses: u64,
     /// The part of `unseen_losses` that is only possibly lost.
-    #[serde(default)]
     pub possible_losses: u64,
     /// The first 16 receivers of these losses.
-    #[serde(default)]
     pub losses: Vec<super::LossView>,
     /// The messages that it has dropped in the last hour, by reason.
     pub dropped: BTreeMap<String, u64>,
     /// Its traffic in about the last 30 seconds, and in the last five minutes.
-    #[serde(default)]
     pub traffic: Vec<TrafficView>,
     /// The hosts of another cluster that keep dialling it, or that it finds at the address of a member.
-    #[serde(default)]
     pub other_cluster: Vec<String>,
     /// A member of an older cluster with which its own has merged in the last hour.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -180,10 +156,8 @@ pub struct NodeReport {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invitation_waits_for: Option<String>,
     /// The names that it finds on two nodes.
-    #[serde(default)]
     pub same_name: Vec<String>,
     /// The live members to which it has never had a link, because both are behind NAT.
-    #[serde(default)]
     pub unlinked_by_nat: Vec<String>,
     /// Its sinks that fail, or have dead letters.
     pub sinks: Vec<SinkView>,

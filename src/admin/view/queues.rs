@@ -23,20 +23,16 @@ pub struct QueueStateView {
     #[serde(flatten)]
     pub queue: QueueView,
     /// The jobs that workers have, or that are on their way to a worker's node.
-    #[serde(default)]
     pub in_flight: u64,
     /// The jobs that have failed `max_deliveries` times.
-    #[serde(default)]
     pub dead_letters: u64,
     /// The waiting jobs whose topics no idle worker may read.
-    #[serde(default)]
     pub denied: u64,
     /// For how many milliseconds no job was done, or a worker has held one job. Null within a minute and the queue's `ack_wait`.
     pub stuck_ms: Option<u64>,
     /// The client identifier of that worker.
     pub stuck_worker: Option<String>,
     /// A worker that has missed its Keep Alive during a job, in the last ten minutes.
-    #[serde(default)]
     pub blocked_worker: Option<String>,
 }
 

@@ -32,7 +32,6 @@ pub struct SinkView {
     /// The rows that the target has taken.
     pub written: u64,
     /// The rows that have changed nothing: a table has them or newer ones, or their messages have expired.
-    #[serde(default)]
     pub skipped: u64,
     /// The rows that it has refused.
     pub refused: u64,

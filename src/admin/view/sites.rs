@@ -16,7 +16,6 @@ pub struct SitesView {
     /// The nodes of the own site that are more than 20 ms away, while others are nearer. A site of their own would suit them.
     pub distant: Vec<String>,
     /// The nodes of the own site whose numbers are not in the sums.
-    #[serde(default)]
     pub missing: Vec<super::Missing>,
 }
 

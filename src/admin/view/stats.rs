@@ -34,7 +34,6 @@ pub struct NodeStats {
     pub converged: bool,
     /// Hash of all routes. Nodes with the same hash have the same routes. Null if the node's version does not report
     /// it.
-    #[serde(default)]
     pub routes_hash: Option<String>,
     /// Open connections of clients.
     pub connections: u64,

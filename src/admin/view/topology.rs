@@ -18,7 +18,6 @@ pub struct MeshView {
     /// The nodes that have not reported their links.
     pub missing: Vec<Missing>,
     /// The address of each member for other nodes, by name.
-    #[serde(default)]
     pub addresses: std::collections::BTreeMap<String, String>,
 }
 

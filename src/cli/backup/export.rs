@@ -31,7 +31,7 @@ pub(in crate::cli) struct ExportBackupArgs {
     /// The nodes whose sessions are saved
     #[arg(long, value_enum, default_value = "cluster")]
     scope: RequestNodeScope,
-    /// Also save the records of histories. Releases before 0.1.2 cannot read such a backup
+    /// Also save the records of histories
     #[arg(long)]
     histories: bool,
     #[command(flatten)]
@@ -70,7 +70,6 @@ impl ExportBackupArgs {
     }
 
     fn warn_of_omitted_histories(&self) {
-        // A node before 0.1.2 has no histories, and does not know the path.
         let listed = (!self.histories).then(|| {
             parse_api_response::<HistoriesView>(&self.target.ask("/api/v1/histories", &[]).ok()?).ok()
         });

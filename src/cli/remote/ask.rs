@@ -56,8 +56,7 @@ impl StatusArgs {
         Ok(())
     }
 
-    /// Returns the overview, which a node of release a0e3e2a lacks. A check asks again while only late answers keep it from
-    /// passing, as they do on a lossy network.
+    /// Returns the overview. A check asks again while only late answers keep it from passing, as they do on a lossy network.
     fn overview(&self) -> Result<OverviewView, CommandFailure> {
         let ask = |parameters| self.client.ask("/api/v1/overview", parameters);
         let is_unconfirmed =
@@ -103,7 +102,7 @@ fn unknown_state(reason: &str) -> CommandFailure {
 
 /// Fails unless the cluster is known to be converged.
 fn check_converged(convergence: Option<&ConvergenceView>) -> Result<(), CommandFailure> {
-    let known = convergence.ok_or_else(|| unknown_state("the node runs release 0.1.3 or earlier"))?;
+    let known = convergence.ok_or_else(|| unknown_state("the node does not report it"))?;
     match known.state {
         ClusterState::Converged if known.unanswered.is_empty() => Ok(()),
         ClusterState::Converged => {
@@ -132,9 +131,7 @@ fn finding_rows(findings: Vec<Finding>) -> Vec<Vec<String>> {
     for Finding { subject, text, advice, help, .. } in findings {
         rows.push(vec![subject.to_uppercase(), text]);
         rows.push(vec![String::new(), advice]);
-        if !help.is_empty() {
-            rows.push(vec![String::new(), format!("See {help}")]);
-        }
+        rows.push(vec![String::new(), format!("See {help}")]);
     }
     rows
 }
@@ -193,7 +190,7 @@ fn summary(
     let states: Vec<String> =
         states.iter().map(|(state, count)| format!("{count} {}", state_name(*state))).collect();
     let has = |state| cluster.members.iter().any(|member| member.state == state);
-    // An earlier release does not tell the state.
+    // The state is missing if the request for the overview has failed.
     let is_converged = convergence
         .map_or(cluster.converged && !has(MemberState::Dead), |it| it.state == ClusterState::Converged);
     let behind = cluster.members.iter().filter(|member| member.sets.values().any(|set| set.lag_ops > 0));
@@ -383,13 +380,12 @@ mod tests {
     }
 
     #[test]
-    fn findings_have_their_links_unless_the_node_sends_none() {
+    fn findings_have_their_links() {
         let findings = serde_json::json!([
             {"critical": true, "subject": "backlogs", "text": "t", "advice": "a", "help": "page#disk"},
-            {"critical": false, "subject": "work", "text": "t", "advice": "a"},
         ]);
         let rows = finding_rows(serde_json::from_value(findings).unwrap());
         let lines: Vec<String> = rows.iter().map(|row| row.join("|")).collect();
-        assert_eq!(lines, ["BACKLOGS|t", "|a", "|See page#disk", "WORK|t", "|a"]);
+        assert_eq!(lines, ["BACKLOGS|t", "|a", "|See page#disk"]);
     }
 }

@@ -88,7 +88,7 @@ impl SinksArgs {
     }
 }
 
-/// Returns the rows that `status` has for the sinks of a node that are in trouble. A node of release a0e3e2a has none.
+/// Returns the rows that `status` has for the sinks of a node that are in trouble. There are none if the request fails.
 pub(super) fn sink_problem_rows(client: &ApiClient) -> Vec<Vec<String>> {
     let view: SinksView = client
         .ask(SINKS_API_PATH, &[])

@@ -35,7 +35,7 @@ impl SitesArgs {
     }
 }
 
-/// Returns the sites of a node. A node of release a0e3e2a has none.
+/// Returns the sites of a node. There are none if the request fails.
 pub(super) fn ask(client: &ApiClient) -> SitesView {
     client.ask(SITES_API_PATH, &[]).ok().and_then(|body| parse_api_response(&body).ok()).unwrap_or_default()
 }

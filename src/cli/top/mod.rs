@@ -36,7 +36,7 @@ const KEYBOARD_POLL_EVERY: Duration = Duration::from_millis(100);
 /// Least and greatest number of seconds between two requests.
 const REFRESH_INTERVAL_SECS_RANGE: std::ops::RangeInclusive<f64> = 0.1..=3600.0;
 
-/// A node of release a0e3e2a has no overview.
+/// The overview is missing if its request fails.
 type RefreshResult = Result<(StatsView, Option<OverviewView>), CommandFailure>;
 
 impl TopCommandArgs {

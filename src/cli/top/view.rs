@@ -67,11 +67,9 @@ fn findings(model: &TopScreenModel) -> Vec<Line<'static>> {
     let fact = |finding: &Finding| {
         Line::styled(printable(&finding.text), if finding.critical { BAD } else { DOUBTFUL })
     };
-    let help =
-        (!worst.help.is_empty()).then(|| Line::styled(format!("See {}", printable(&worst.help)), FAINT));
-    [fact(worst), Line::raw(printable(&worst.advice))]
+    let help = Line::styled(format!("See {}", printable(&worst.help)), FAINT);
+    [fact(worst), Line::raw(printable(&worst.advice)), help]
         .into_iter()
-        .chain(help)
         .chain(others.iter().take(2).map(fact))
         .collect()
 }

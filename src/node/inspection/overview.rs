@@ -365,9 +365,7 @@ impl ConsoleInspector {
         let reached = nodes.iter().filter(|it| {
             it.name != me && it.state < MemberState::Dead && !own.unreachable.contains(&it.name)
         });
-        // A node of 0.1.3 has no view. It can only confirm that it lacks nothing.
-        let is_answer = |report: &NodeReport| report.convergence.is_some() || report.stats.converged;
-        let unanswered = reached.clone().filter(|it| !it.report.as_ref().is_some_and(is_answer));
+        let unanswered = reached.clone().filter(|it| it.report.is_none());
         let unanswered = unanswered.map(|it| it.name.clone()).collect();
         let others = Vec::from_iter(reached.filter_map(|it| it.report.as_ref()?.convergence.as_ref()));
         convergence::view_of_cluster(&own, &others, unanswered)

@@ -23,7 +23,6 @@ pub(in crate::node) struct NodeQueueStats {
     #[serde(flatten)]
     pub state: QueueStateView,
     /// The jobs that wait on this node for a worker, while their origins count them as in flight.
-    #[serde(default)]
     unsent: u64,
 }
 

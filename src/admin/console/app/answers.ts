@@ -81,9 +81,9 @@ export interface Report {
   paths: Path[];
   without_path: string[];
   changes: number;
-  /** The node's own view; null if it runs the previous release. */
-  convergence: Convergence | null;
-  unconfirmed_changes?: Record<string, number>;
+  /** The node's own view. */
+  convergence: Convergence;
+  unconfirmed_changes: Record<string, number>;
   copy: string | null;
   sites: Site[];
   budget_used: number;

@@ -27,7 +27,7 @@ export function pairOf(node: Member, origin: Member, { overview, rates }: Live):
   if (node === origin) return made > 0 ? pair("new", made) : pair("self");
   const overdue = overview.convergence.lags.filter((lag) => lag.node === node.name && lag.origin === origin.name);
   const lacking = Math.max(
-    origin.report?.unconfirmed_changes?.[node.name] ?? 0,
+    origin.report?.unconfirmed_changes[node.name] ?? 0,
     node.report?.stats.peers.find((peer) => peer.node === origin.name)?.lag_ops ?? 0,
     sum(overdue.map((lag) => lag.changes)),
   );
@@ -37,13 +37,13 @@ export function pairOf(node: Member, origin: Member, { overview, rates }: Live):
     return pair("unreachable", lacking);
   if (overdue.length > 0) return pair("overdue", lacking);
   if (lacking > 0) return pair("transit", lacking);
-  // Other sites do not confirm changes, and a node of the previous release does not report confirmations.
-  if (node.site !== origin.site || !origin.report?.convergence) return pair(node.report ? "unconfirmed" : "unknown");
+  // Other sites do not confirm changes.
+  if (node.site !== origin.site || !origin.report) return pair(node.report ? "unconfirmed" : "unknown");
   return made > 0 ? pair("new", made) : pair("confirmed");
 }
 
 const cannotReach = (from: Member, to: Member): boolean =>
-  from.report?.convergence?.unreachable.includes(to.name) ?? false;
+  from.report?.convergence.unreachable.includes(to.name) ?? false;
 
 /**
  * Returns the pairs with overdue changes or a partition between them, the largest lag first. An unreachable node appears only
@@ -56,7 +56,7 @@ export function troubledPairs(live: Live): Pair[] {
   const named = [
     ...convergence.lags.map(({ node, origin }) => [node, origin] as const),
     ...nodes.flatMap(({ name, report }) =>
-      (report?.convergence?.unreachable ?? []).map((node) => [node, name] as const),
+      (report?.convergence.unreachable ?? []).map((node) => [node, name] as const),
     ),
   ];
   const pairs = new Map<string, Pair>();
