@@ -1,5 +1,5 @@
 //! A row as backlogs store it and nodes send it: a version, a head, the tokens of its fields, and perhaps the
-//! properties of its publish, each in postcard. Release 5ee85b1 does not read beyond the fields.
+//! properties of its publish, each in postcard.
 
 use std::fmt;
 use std::sync::Arc;

@@ -72,7 +72,7 @@ impl SessionVersion {
         }
     }
 
-    /// Returns whether the holding has a version. Those of release a0e3e2a have none.
+    /// Returns whether the holding has a version. Those in state format 1 have none.
     pub fn is_known(&self) -> bool {
         self.rank.connected > 0
     }

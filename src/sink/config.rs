@@ -156,7 +156,7 @@ impl SinkConfig {
     }
 }
 
-/// Returns the checksum of a table. Nodes compare it, so keys that 5ee85b1 did not have count only if they are given.
+/// Returns the checksum of a table. Nodes compare it, so the keys in `LATER` count only if they are given.
 fn checksum(mut table: serde_json::Value) -> u32 {
     const LATER: [&str; 6] =
         ["use_proxy", "times", "update_on", "newer_by", "field_names", "keep_properties"];

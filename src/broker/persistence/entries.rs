@@ -29,7 +29,7 @@ pub fn for_each_decoded_entry<T: DeserializeOwned>(
     for_each_raw(state, table, unreadable, |key, value| take(key, postcard::from_bytes(value).ok()?))
 }
 
-/// Decodes two consecutive values. If the second is missing, as in data of release a0e3e2a, returns its default.
+/// Decodes two consecutive values. If the second is missing, as in state format 1, returns its default.
 pub fn decode_pair_or_default<A: DeserializeOwned, B: DeserializeOwned + Default>(
     bytes: &[u8],
 ) -> Option<(A, B)> {

@@ -36,8 +36,8 @@ pub(super) struct PendingForwardEntry {
     /// The stamp of the message if it was retained.
     retained: Option<u64>,
     since_ms: u64,
-    /// The origin's number for the publish. It is encoded separately after the other fields, because release a0e3e2a
-    /// did not write it.
+    /// The origin's number for the publish. It is encoded separately after the other fields, because state format 1
+    /// does not have it.
     #[serde(skip)]
     number: Option<u64>,
 }

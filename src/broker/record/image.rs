@@ -28,7 +28,7 @@ const SESSION_SNAPSHOT_FORMAT_VERSION: u8 = 1;
 pub struct SessionSnapshot<M = QueuedMessage> {
     pub head: SessionSnapshotHeader,
     pub body: SessionProtocolSnapshot<M>,
-    /// The data for merging this session with another version of it. Empty in a backup, and in data of release a0e3e2a.
+    /// The data for merging this session with another version of it. Empty in a backup, and in state format 1.
     pub ancestry: SessionMergeMetadata,
 }
 

@@ -162,7 +162,7 @@ mod tests {
         assert_eq!(read.into_record().expect("a record").identity, record.identity);
     }
 
-    /// Release a0e3e2a has written restricted subscriptions there.
+    /// State and backups of format 1 have restricted subscriptions there.
     #[test]
     fn subscriptions_after_the_record_count() {
         let with = MatchOptions {

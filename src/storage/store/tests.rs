@@ -56,7 +56,7 @@ fn identity(incarnation: u64) -> StoredIdentity {
     }
 }
 
-/// The file is all that 26e8e3f keeps in a data directory.
+/// A data directory may have only the identity, and no state.
 #[test]
 fn an_identity_of_the_first_release_is_read() {
     let stored = r#"rumormq identity, format 1, sha256 d1d50a9dad34b82e3ac8bb71067719027d16d37da526f2e39589237ba421307d

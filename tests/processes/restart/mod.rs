@@ -6,12 +6,12 @@ mod backlogs;
 pub mod backup;
 mod crash_loop;
 mod default_directory;
+mod format_2;
 mod full_disk;
 mod interval;
 mod killed;
 mod late;
 mod lost;
-mod release_5ee85b1;
 
 use std::fs;
 use std::path::{Path, PathBuf};

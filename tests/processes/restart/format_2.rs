@@ -1,6 +1,6 @@
-//! Files that release 5ee85b1 has written. That release cannot run beside this one, but its files have to open.
+//! Files with state format 2 and backup format 2 have to open.
 //!
-//! The folder `5ee85b1` has the data directory of the stopped node `n1@127.0.0.1`, and a backup of it. Both have a ban, a
+//! The folder `format_2` has the data directory of the stopped node `n1@127.0.0.1`, and a backup of it. Both have a ban, a
 //! retained message, and a persistent session of MQTT 3.1.1 with a queued message. The session expires after 100 years.
 
 use std::process::Command;
@@ -11,7 +11,7 @@ use support::processes::{Launch, Process};
 use super::DataDir;
 use super::backup::{rumormq, succeeds};
 
-const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/processes/restart/5ee85b1");
+const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/processes/restart/format_2");
 
 fn has_everything(node: &Process) {
     succeeds(&rumormq(node, &["bans"]), &["banned"]);
@@ -26,7 +26,7 @@ fn has_everything(node: &Process) {
 
 #[test]
 fn its_data_directory_opens() {
-    let dir = DataDir::new("5ee85b1");
+    let dir = DataDir::new("format_2");
     std::fs::create_dir_all(&dir.0).expect("a directory");
     let copied = Command::new("cp").arg("-r").arg(format!("{FILES}/data")).arg(dir.0.join("n1")).status();
     assert!(copied.expect("cp").success());
