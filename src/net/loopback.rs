@@ -2,6 +2,13 @@
 
 use std::net::IpAddr;
 
+use hyper::header::{HeaderMap, HeaderName};
+
+/// Returns whether each header with this name has a value that `is_loopback` accepts. There may be no such header.
+pub(crate) fn names_loopback(headers: &HeaderMap, name: HeaderName, is_loopback: fn(&str) -> bool) -> bool {
+    headers.get_all(name).iter().all(|value| value.to_str().is_ok_and(is_loopback))
+}
+
 /// Returns whether the value of a `Host` header is `localhost` or a loopback address.
 pub(crate) fn is_loopback_host(host: &str) -> bool {
     let name = without_port(host);

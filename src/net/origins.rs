@@ -8,7 +8,7 @@ use std::sync::Arc;
 use tokio_tungstenite::tungstenite::http::HeaderMap;
 use tokio_tungstenite::tungstenite::http::header::{FORWARDED, HOST, ORIGIN};
 
-use super::loopback::{is_loopback_host, is_loopback_origin};
+use super::loopback::{is_loopback_host, is_loopback_origin, names_loopback};
 
 /// The origin of a page, in the format of browsers (RFC 6454): `https://app.example.org`. A port is included if it is
 /// not the default of the scheme.
@@ -70,13 +70,10 @@ impl AllowedWebOrigins {
     /// Returns whether an admitted request names no client but a program on this machine, or a page that is served from
     /// this machine or listed.
     pub(super) fn is_local(&self, headers: &HeaderMap) -> bool {
-        let all = |name, holds: fn(&str) -> bool| {
-            headers.get_all(name).iter().all(|it| it.to_str().is_ok_and(holds))
-        };
         let is_forwarded = headers.contains_key(FORWARDED) || headers.contains_key("x-forwarded-for");
         !is_forwarded
-            && all(HOST, is_loopback_host)
-            && (!self.0.is_empty() || all(ORIGIN, is_loopback_origin))
+            && names_loopback(headers, HOST, is_loopback_host)
+            && (!self.0.is_empty() || names_loopback(headers, ORIGIN, is_loopback_origin))
     }
 }
 

@@ -27,7 +27,7 @@ use super::credentials::{CredentialCheckResult, Principal, RequestHead};
 use super::refused::AdminRefusal;
 use crate::admin::Inspection;
 use crate::config::AdminToken;
-use crate::net::loopback::{is_loopback_host, is_loopback_origin, without_port};
+use crate::net::loopback::{is_loopback_host, is_loopback_origin, names_loopback, without_port};
 
 /// The name of a caller without any credential in the audit log.
 pub(super) const GUEST_AUDIT_NAME: &str = "(guest)";
@@ -238,11 +238,9 @@ impl Guard {
         if self.tokens.read().change.is_some() {
             return Err(AdminRefusal::NoToken);
         }
-        let names_loopback = |name, is_loopback: fn(&str) -> bool| {
-            head.headers.get_all(name).iter().all(|value| value.to_str().is_ok_and(is_loopback))
-        };
-        let check_host =
-            names_loopback(header::HOST, is_loopback_host).then_some(()).ok_or(AdminRefusal::ForeignHost);
+        let check_host = names_loopback(&head.headers, header::HOST, is_loopback_host)
+            .then_some(())
+            .ok_or(AdminRefusal::ForeignHost);
         if self.proxy_authenticates.load(Ordering::Relaxed)
             && head.peer().is_some_and(|peer| peer.is_loopback())
         {
@@ -262,7 +260,7 @@ impl Guard {
             return Err(AdminRefusal::NotLocal);
         }
         check_host?;
-        if !names_loopback(header::ORIGIN, is_loopback_origin) {
+        if !names_loopback(&head.headers, header::ORIGIN, is_loopback_origin) {
             return Err(AdminRefusal::ForeignHost);
         }
         let has_sign_on = sign_on.operator_header.is_some() || sign_on.jwt.is_some();

@@ -69,11 +69,6 @@ fn set_ahead(dir: &Path, by: Duration) -> u64 {
     identity.incarnation.0
 }
 
-fn stop(node: &mut Process) {
-    node.terminate();
-    assert_eq!(node.wait().code(), Some(0));
-}
-
 const HOUR: Duration = Duration::from_secs(3600);
 
 /// All nodes stop. They are started without seeds, and form one cluster again.
@@ -82,7 +77,7 @@ const HOUR: Duration = Duration::from_secs(3600);
 fn identity_a_whole_cluster_restarts_without_seeds() {
     let disk = Disk::new("whole");
     let mut nodes = disk.cluster(3);
-    nodes.iter_mut().for_each(stop);
+    nodes.iter_mut().for_each(Process::stop);
     for node in &nodes {
         let name = node.name().split('@').next().expect("a name");
         let known: Vec<String> =
@@ -141,7 +136,7 @@ fn identity_a_node_that_has_moved_finds_its_cluster() {
 fn identity_a_node_that_knows_only_dead_peers_serves_and_keeps_trying() {
     let disk = Disk::new("alone");
     let mut nodes = disk.cluster(2);
-    nodes.iter_mut().for_each(stop);
+    nodes.iter_mut().for_each(Process::stop);
     let [one, two] = &mut nodes[..] else { panic!("two nodes") };
     let began = Instant::now();
     one.restart_with(|launch| launch.without_seeds().flag("--join-grace", "1s"));
@@ -165,7 +160,7 @@ fn identity_a_later_start_is_a_higher_incarnation() {
     let seed = one.cluster_addr();
 
     // The clock was an hour ahead. The directory shows that, with or without other nodes that remember it.
-    stop(two);
+    two.stop();
     let ahead = set_ahead(&disk.of("n2"), HOUR);
     two.restart_with(Launch::without_seeds);
     assert_eq!(two.incarnation(), ahead + 1);
@@ -179,7 +174,7 @@ fn identity_a_later_start_is_a_higher_incarnation() {
     await_converged(&[one, two]);
 
     // The node has stored it again.
-    stop(two);
+    two.stop();
     assert_eq!(identity(&disk.of("n2")).incarnation, Incarnation(ahead + 2));
 }
 
@@ -192,7 +187,7 @@ fn identity_a_data_directory_is_one_nodes_alone() {
     let (code, says) = Launch::new("n1").flag("--data-dir", flag).fails();
     assert_eq!(code, Some(1), "{says}");
     assert!(says.contains(&format!("the data directory {flag} is in use by another process (")), "{says}");
-    stop(&mut one);
+    one.stop();
     let (code, says) = Launch::new("n2").flag("--data-dir", flag).fails();
     assert_eq!(code, Some(2), "{says}");
     assert!(
@@ -217,7 +212,7 @@ fn identity_a_damaged_file_is_kept_and_the_node_starts() {
     assert_eq!(fs::read(disk.of("n2").join("identity.damaged")).expect("it is kept"), half);
     await_converged(&[one, two]);
     assert!(two.incarnation() < before, "of that one nobody knew");
-    stop(two);
+    two.stop();
     assert_eq!(identity(&disk.of("n2")).node.as_str(), two.name());
 }
 
@@ -232,7 +227,7 @@ fn identity_a_start_with_a_wrong_clock_is_corrected_when_peers_return() {
         let one = disk.launch("n1").flag("--forget-after", forget).start();
         let mut two = disk.launch("n2").flag("--forget-after", forget).join(one.cluster_addr()).start();
         await_converged(&[&one, &two]);
-        stop(&mut two);
+        two.stop();
         let ahead = set_ahead(&disk.of("n2"), HOUR);
         two.restart();
         await_converged(&[&one, &two]);

@@ -31,11 +31,6 @@ fn cookie(files: &Directory, dir: &str) -> String {
     fs::read_to_string(files.path(&format!("{dir}/cluster-cookie"))).expect("a cookie")
 }
 
-fn stop(node: &mut Process) {
-    node.terminate();
-    assert!(node.wait().success());
-}
-
 #[track_caller]
 fn is_refused(launch: Launch, words: &str) {
     let (code, said) = launch.fails();
@@ -85,14 +80,14 @@ fn four_commands_make_a_closed_cluster_and_may_be_repeated() {
         );
     }
 
-    stop(&mut a);
+    a.stop();
     a.restart();
-    stop(&mut b);
+    b.stop();
     b.restart();
-    stop(&mut b);
+    b.stop();
     fs::remove_file(files.path("b.invitation")).unwrap();
     b.restart();
-    stop(&mut b);
+    b.stop();
     let b = launch(&files, "b").cluster_addr(b.cluster_addr()).start();
     await_converged(&[&a, &b]);
     assert_eq!((b.name(), cookie(&files, "a")), (&*name, secret));
@@ -127,7 +122,7 @@ fn a_refusal_names_its_reason() {
     let (valid, mut other) = (asks(&a, "invite").0, first(&files, "other"));
     let member = invited(&files, "other-member", &asks(&other, "invite").0).start();
     await_converged(&[&other, &member]);
-    stop(&mut other);
+    other.stop();
     is_refused(invited(&files, "other", &valid), "belongs to another cluster");
     assert_ne!(cookie(&files, "other"), cookie(&files, "a"));
     let _b = invited(&files, "b", &valid).start();
@@ -165,7 +160,7 @@ fn a_node_that_has_run_alone_joins_with_its_messages_and_without_its_users() {
         }
         asks(&alone, &format!("apply {}", files.write("own.toml", "[limits]\nmax_inflight = 7\n")));
         leave_messages(&alone);
-        stop(&mut alone);
+        alone.stop();
 
         // The cluster is the younger of the two.
         let a = first(&files, &format!("{dir}-cluster"));
@@ -175,7 +170,7 @@ fn a_node_that_has_run_alone_joins_with_its_messages_and_without_its_users() {
         let mut b = invited(&files, dir, &asks(&a, "invite").0).start();
         await_converged(&[&a, &b]);
         assert!(!b.name().starts_with("rumormq@"), "{}", b.name());
-        stop(&mut b);
+        b.stop();
         b.restart();
         await_converged(&[&a, &b]);
         has_messages(&a);
@@ -200,7 +195,7 @@ fn a_node_that_has_run_alone_makes_a_cluster_under_a_name_of_its_own() {
     assert_eq!(alone.name(), "rumormq@127.0.0.1");
     asks(&alone, "users add alice");
     leave_messages(&alone);
-    stop(&mut alone);
+    alone.stop();
     let a = first(&files, "a");
     assert!(!a.name().starts_with("rumormq@"), "{}", a.name());
     let b = invited(&files, "b", &asks(&a, "invite").0).start();
@@ -217,7 +212,7 @@ fn nodes_of_one_machine_that_have_run_alone_join_without_names() {
     let files = Directory::new("join-unnamed");
     let a = launch(&files, "a").start();
     let mut b = launch(&files, "b").start();
-    stop(&mut b);
+    b.stop();
     b.restart_with(|launch| launch.join(a.cluster_addr()));
     await_converged(&[&a, &b]);
 }
@@ -259,7 +254,7 @@ fn any_member_honours_an_invitation_and_only_one_of_two_racing_nodes_gets_it() {
         assert!(said.contains("used already") && said.contains("cannot listen"), "{said}");
     }
     let invitation = asks(&a, "invite").0;
-    stop(&mut a);
+    a.stop();
     await_converged(&[&b, &invited(&files, "c", &invitation).start()]);
 }
 
@@ -292,7 +287,7 @@ fn a_node_that_has_missed_a_new_cookie_returns_with_an_invitation() {
     let mut reader = Client::connect(c.mqtt_addr(), alice("reader"));
     reader.subscribes(&[("t", options(Q1))], "0x01");
     reader.disconnects();
-    stop(&mut c);
+    c.stop();
     await_converged(&[&a, &b]);
     let (said, name) = (asks(&b, "rotate-cookie").0, c.name().to_owned());
     assert!(said.contains("on 2 nodes") && said.contains(&format!("{name} is locked out")), "{said}");
@@ -300,7 +295,7 @@ fn a_node_that_has_missed_a_new_cookie_returns_with_an_invitation() {
     assert!(!cookie(&files, "a").contains(&cookie(&files, "c")));
     is_refused(invited(&files, "d", &invitation), "is revoked");
     asks(&a, "reload");
-    stop(&mut b);
+    b.stop();
     b.restart();
     Client::connect(a.mqtt_addr(), alice("writer")).publishes(publish(1, Q1, "t", "waits"));
 
@@ -327,7 +322,7 @@ fn a_node_with_a_cookie_file_invites_and_holds_up_a_new_cookie() {
         "{said}"
     );
     assert!(asks(&b, "rotate-cookie --force").0.contains("a@127.0.0.1 is locked out"));
-    stop(&mut a);
+    a.stop();
     is_refused(by_hand.clone().flag("--new-cluster", "true"), "belongs to a cluster");
     let a = by_hand.flag("--invite-file", &files.write("again", &asks(&b, "invite").0)).start();
     await_converged(&[&a, &b]);
@@ -364,7 +359,7 @@ fn commands_find_the_local_node() {
         assert!(says(&["nodes", flag, value], &[]).contains(a.name()), "{flag} {value}");
         assert!(says(&["nodes"], &[(variable, value)]).contains(a.name()), "{variable} {value}");
     }
-    stop(&mut a);
+    a.stop();
     assert!(says(&["nodes", "--data-dir", &dir], &[]).contains("is a node running"));
 }
 
@@ -395,10 +390,10 @@ fn a_member_that_starts_before_its_inviter_gets_the_new_cookie_later() {
     let mut a = first(&files, "a");
     let mut b = invited(&files, "b", &asks(&a, "invite").0).start();
     await_converged(&[&a, &b]);
-    stop(&mut b);
+    b.stop();
     asks(&a, "rotate-cookie");
     let invitation = asks(&a, "invite").0;
-    stop(&mut a);
+    a.stop();
     let b = invited(&files, "b", &invitation).flag("--join-grace", "1s").start();
     a.restart();
     awaits("it has the cookie", PATIENCE, || cookie(&files, "a") == cookie(&files, "b"));

@@ -24,11 +24,6 @@ fn has_message(node: &Process, payload: &str) {
     assert!(frame.bytes().ends_with(payload.as_bytes()));
 }
 
-fn stop(node: &mut Process) {
-    node.terminate();
-    assert!(node.wait().success());
-}
-
 /// Returns all output of a command of the same user.
 fn says(home: &Directory, arguments: &[&str]) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_rumormq"));
@@ -45,7 +40,7 @@ fn each_node_of_a_machine_finds_its_acknowledged_messages_again() {
     for (number, node) in nodes.iter_mut().enumerate() {
         node.logs(&["keeps its state", &home.path("state/rumormq")]);
         leave_message(node, &format!("for {number}"));
-        stop(node);
+        node.stop();
     }
     for (number, node) in nodes.iter_mut().enumerate().rev() {
         node.restart();
@@ -58,7 +53,7 @@ fn a_node_in_memory_writes_nothing() {
     let home = Directory::new("default-directory-memory");
     let mut node = at_home(Launch::new("a"), &home).flag("--in-memory", "true").start();
     leave_message(&node, "lost");
-    stop(&mut node);
+    node.stop();
     assert!(!std::fs::exists(home.path("state")).unwrap());
 }
 

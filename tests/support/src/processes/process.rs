@@ -204,6 +204,13 @@ impl Process {
         self.signal(Signal::TERM);
     }
 
+    /// Sends SIGTERM, and checks that the process ends with success.
+    #[track_caller]
+    pub fn stop(&mut self) {
+        self.terminate();
+        assert_eq!(self.wait().code(), Some(0));
+    }
+
     /// Sends SIGHUP.
     pub fn hang_up(&self) {
         self.signal(Signal::HUP);
