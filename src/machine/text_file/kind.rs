@@ -6,7 +6,7 @@
 use std::io;
 
 /// A kind of file or line, with its limits. `docs/reference/limits.md` lists them.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TextFileKind {
     /// The name in messages.
     name: &'static str,
@@ -18,7 +18,7 @@ pub struct TextFileKind {
 }
 
 /// A limit for the parts of a text that each take memory.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct TextFileEntryLimit {
     /// The name in messages.
     name: &'static str,

@@ -20,8 +20,8 @@ pub use kind::TextFileKind;
 use kind::TextLimitMeter;
 pub use lines::TextLines;
 
-/// Reads a text file. It drops byte-order marks, converts UTF-16, and ends every line with `\n`, even if the file has
-/// `\r\n` or `\r`.
+/// Reads a text file. It drops byte-order marks, converts UTF-16 that has one, and ends every line with `\n`, even if
+/// the file has `\r\n` or `\r`.
 ///
 /// # Errors
 /// If the system refuses to read the file, if it exceeds a limit of its kind, or if it has another encoding. The error
@@ -47,13 +47,25 @@ pub fn read(path: &Path, kind: TextFileKind) -> io::Result<String> {
 /// text is returned unchanged.
 ///
 /// # Errors
-/// If the system refuses to read the file, or if it exceeds a limit of its kind.
+/// If the system refuses to read the file, if it exceeds a limit of its kind, or if it begins like UTF-16 without a
+/// byte-order mark and is no payload. Its zero bytes would become part of the secret.
 pub fn read_bytes(path: &Path, kind: TextFileKind) -> io::Result<Vec<u8>> {
     let (file, len) = open(path, kind)?;
     let mut bytes = Vec::with_capacity(len);
     file.take(kind.max_len() as u64 + 1).read_to_end(&mut bytes)?;
     kind.check_len(bytes.len())?;
-    Ok(decode(&bytes[..]).map_or(bytes, String::into_bytes))
+    match decode(&bytes[..]) {
+        Err(error) if kind != TextFileKind::PAYLOAD && begins_like_unmarked_utf_16(&bytes) => Err(error),
+        decoded => Ok(decoded.map_or(bytes, String::into_bytes)),
+    }
+}
+
+/// Returns whether the first four characters, or all of a shorter text, are ASCII with a zero byte beside each.
+fn begins_like_unmarked_utf_16(bytes: &[u8]) -> bool {
+    let units = || bytes.as_chunks().0.iter().take(4).copied();
+    let orders = [u16::from_le_bytes, u16::from_be_bytes];
+    bytes.len() >= 2
+        && orders.iter().any(|order| units().all(|it| matches!(order(it), 0x09..=0x0D | 0x20..=0x7E)))
 }
 
 /// Reads the password in the first line of a file. It may be any bytes.

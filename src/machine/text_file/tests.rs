@@ -48,8 +48,6 @@ fn text_is_decoded_from_every_supported_encoding_wherever_its_pieces_end() {
         marked.clone().into_bytes(),
         windows.clone().into_bytes(),
         TEXT.replace('\n', "\r").into_bytes(),
-        utf_16(TEXT, u16::to_le_bytes),
-        utf_16(TEXT, u16::to_be_bytes),
         utf_16(&windows, u16::to_le_bytes),
         utf_16(&windows, u16::to_be_bytes),
     ] {
@@ -69,13 +67,8 @@ fn text_is_decoded_from_every_supported_encoding_wherever_its_pieces_end() {
 fn undecodable_bytes_are_explained_with_their_line_and_stay_a_secret() {
     let odd = [utf_16("\u{FEFF}a\nb", u16::to_le_bytes), vec![b'c']].concat();
     for (bytes, expected) in [
-        // "Küche und Büro", "Кухня и ванная", "厨房和浴室", with Windows' and Macintosh's ends of lines.
-        (&b"a\r\nb\r\nK\xFCche und B\xFCro\r\n"[..], "line 3 is not UTF-8, but probably windows-1252: "),
-        (
-            b"a\r\xCA\xF3\xF5\xED\xFF \xE8 \xE2\xE0\xED\xED\xE0\xFF\r",
-            "line 2 is not UTF-8, but probably windows-1251",
-        ),
-        (b"\xB3\xF8\xB7\xBF\xBA\xCD\xD4\xA1\xCA\xD2\n", "line 1 is not UTF-8, but probably GBK"),
+        // "Küche" in windows-1252.
+        (&b"a\r\nb\r\nK\xFCche\r\n"[..], "line 3 is not UTF-8: save the file as UTF-8"),
         (b"a\nb\xC3", "line 2 is not UTF-8"),
         (b"a\nb\0c", "line 2 has a zero byte: this is not a text file"),
         (b"\x1F\x8B\x08\x08\n\xFC\0", "line 2 has a zero byte: this is not a text file"),
@@ -87,6 +80,17 @@ fn undecodable_bytes_are_explained_with_their_line_and_stay_a_secret() {
         let reason = read(&file.0, TextFileKind::CONFIGURATION).expect_err(expected);
         assert!(reason.to_string().starts_with(expected), "{reason}, not {expected}");
         assert_eq!(read_bytes(&file.0, TextFileKind::SECRET).expect("any bytes"), bytes);
+    }
+}
+
+#[test]
+fn utf_16_without_a_mark_is_refused_unless_it_is_a_payload() {
+    for bytes in [utf_16("secret", u16::to_le_bytes), utf_16("pw", u16::to_be_bytes)] {
+        let file = Scratch::new("unmarked", &bytes);
+        for error in [read(&file.0, TextFileKind::ACL).unwrap_err(), read_first_line(&file.0).unwrap_err()] {
+            assert!(error.to_string().contains("UTF-16 without a byte-order mark"), "{error}");
+        }
+        assert_eq!(read_bytes(&file.0, TextFileKind::PAYLOAD).expect("any bytes"), bytes);
     }
 }
 

@@ -29,7 +29,7 @@ def test_a_refusal_names_its_cause(site):
         complaint = node.run("users", "add", "--file", site.file("users.csv", USERS + row), fails=True)
         assert cause in complaint and PASSWORD not in complaint
     (file := site.directory / "users.csv").write_bytes(USERS.encode("cp1252"))
-    assert "windows-1252" in node.run("users", "add", "--file", file, fails=True)
+    assert "save the file as UTF-8" in node.run("users", "add", "--file", file, fails=True)
     assert node.view("users")["users"] == []
     assert "blank" in node.run("users", "add", " dora", given=PASSWORD, fails=True)
     assert "blank" in node.ask("POST", "/api/v1/config", {"text": table("history", " a/#")})[1]
