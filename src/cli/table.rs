@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 use std::fmt;
-use std::io::IsTerminal;
+use std::io::{IsTerminal, Write};
+
+use tabwriter::TabWriter;
 
 /// Rows under headings. Columns are as wide as their content, or narrower if the terminal has less room.
 pub(super) struct TextTable {
@@ -19,7 +21,7 @@ const TABLE_COLUMN_WIDTH_MIN: usize = 8;
 impl TextTable {
     /// Creates a table without rows.
     pub(super) fn new(headings: &[&str]) -> TextTable {
-        let headings = headings.iter().map(|heading| (*heading).to_owned()).collect();
+        let headings = headings.iter().map(|heading| printable(heading)).collect();
         TextTable { rows: vec![headings], width: None }
     }
 
@@ -88,20 +90,15 @@ fn cut(cell: &str, width: usize) -> String {
 impl fmt::Display for TextTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let widths = self.widths();
+        let mut aligned = TabWriter::new(Vec::new()).minwidth(0).padding(TABLE_COLUMN_GAP);
         for row in &self.rows {
-            let mut line = String::new();
-            for (cell, &width) in row.iter().zip(&widths) {
-                let cell = cut(cell, width);
-                line.push_str(&cell);
-                // The width in a format string is at most 65,535, and a filter may be longer.
-                line.extend(std::iter::repeat_n(
-                    " ",
-                    (width + TABLE_COLUMN_GAP).saturating_sub(cell.chars().count()),
-                ));
-            }
-            writeln!(f, "{}", line.trim_end())?;
+            // A row with fewer cells would end the alignment of the other columns.
+            let cells = row.iter().map(String::as_str).chain(std::iter::repeat(""));
+            let cells = cells.zip(&widths).map(|(cell, &width)| cut(cell, width) + "\t");
+            writeln!(aligned, "{}", String::from_iter(cells)).map_err(|_| fmt::Error)?;
         }
-        Ok(())
+        let text = aligned.into_inner().map_err(|_| fmt::Error)?;
+        String::from_utf8_lossy(&text).lines().try_for_each(|line| writeln!(f, "{}", line.trim_end()))
     }
 }
 
@@ -120,6 +117,13 @@ mod tests {
              t/#                     node2@host\n\
              größer/als/überschrift  a@b, c@d\n"
         );
+    }
+
+    #[test]
+    fn a_wide_character_takes_two_places() {
+        let mut table = TextTable::new(&["TOPIC", "N"]);
+        table.push(vec!["厨房".to_owned(), "1".to_owned()]);
+        assert_eq!(table.to_string(), "TOPIC  N\n厨房   1\n");
     }
 
     #[test]

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use bytesize::ParseOptions;
 use jiff::{Span, SpanRelativeTo};
 use serde::de::{Deserialize, Deserializer, Error, Unexpected, Visitor};
 
@@ -71,14 +72,9 @@ fn parse_count(text: &str) -> Option<u64> {
 /// Reads a size. `1M` is refused, because programs disagree on whether that is a power of two.
 fn parse_bytes(text: &str) -> Option<u64> {
     let (number, unit) = split_number(text);
-    let power = |prefix: u8| Some(b"kmgt".iter().position(|it| *it == prefix)? as u32 + 1);
-    let factor = match unit.to_ascii_lowercase().as_bytes() {
-        b"b" | b"byte" | b"bytes" => 1,
-        [prefix, b'b'] => 1000_u64.pow(power(*prefix)?),
-        [prefix, b'i'] | [prefix, b'i', b'b'] => 1024_u64.pow(power(*prefix)?),
-        _ => return None,
-    };
-    times(number, factor)
+    let unit = if matches!(&*unit.to_ascii_lowercase(), "byte" | "bytes") { "B" } else { unit };
+    // The library's own product saturates, and a size that is too large must be refused.
+    times(number, ParseOptions::default().reject_short_units().parse_unit(unit).ok()? * 1)
 }
 
 /// Reads a duration. `1M` may be a month, `1,500s` a fraction and `10:30:00` a time of day, so these are refused.
@@ -209,6 +205,8 @@ mod tests {
         for (unit, typed, plain) in [
             (Count, "10,000", "10000"),
             (Bytes, "1 mib", "1MiB"),
+            (Bytes, "5 Bytes", "5"),
+            (Bytes, "2Ki", "2048"),
             (Bytes, "10GB", "10000000000"),
             (Bytes, "1.5GiB", "1536MiB"),
             (Bytes, "1.2 kB", "1200"),

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use bytesize::ByteSize;
 use clap::Args;
 use rumormq::admin::view::{BacklogView, BacklogsView, BudgetView, ClearedLossesView, ReceiverKind};
 
@@ -55,8 +56,7 @@ impl BacklogsArgs {
 }
 
 fn budgets(view: &BacklogsView) -> TextTable {
-    let used =
-        |BudgetView { used, budget }| format!("{} of {}", format_byte_size(used), format_byte_size(budget));
+    let used = |BudgetView { used, budget }| format!("{} of {}", ByteSize(used), ByteSize(budget));
     let mut table = TextTable::new(&["node", &view.node]);
     table.push(vec!["memory".to_owned(), used(view.memory)]);
     table.push(vec!["disk".to_owned(), view.disk.map_or_else(|| "no data directory".to_owned(), used)]);
@@ -102,22 +102,13 @@ fn table(before: &[BacklogView], after: &[BacklogView], between: Duration) -> Te
             .to_owned(),
             if it.connected { "connected" } else { "away" }.to_owned(),
             it.messages.to_string(),
-            format_byte_size(it.bytes),
+            ByteSize(it.bytes).to_string(),
             format_duration_ms(it.oldest_ms),
             rate.map_or_else(|| "-".to_owned(), |rate| format!("{rate:+.0}/s")),
             left.unwrap_or_else(|| "-".to_owned()),
         ]);
     }
     table
-}
-
-/// Returns a size in a suitable unit.
-pub(super) fn format_byte_size(bytes: u64) -> String {
-    let unit = [("GiB", 30), ("MiB", 20), ("KiB", 10)].into_iter().find(|(_, bits)| bytes >> bits > 0);
-    unit.map_or_else(
-        || format!("{bytes} B"),
-        |(name, bits)| format!("{:.1} {name}", bytes as f64 / (1u64 << bits) as f64),
-    )
 }
 
 #[cfg(test)]

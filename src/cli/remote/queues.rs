@@ -1,12 +1,12 @@
 //! `rumormq queues`: lists the queues, and deals with their jobs and dead letters.
 
+use bytesize::ByteSize;
 use clap::Args;
 use rumormq::admin::view::{
     PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
 };
 
 use super::ask::{print, print_to_stderr};
-use super::backlogs::format_byte_size;
 use super::lists::print_unresponsive_nodes;
 use super::slow::format_duration_ms;
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
@@ -108,7 +108,7 @@ fn table(queues: Vec<QueueStateView>) -> String {
             if queue.declared { "yes" } else { "no" }.to_owned(),
             queue.workers.to_string(),
             queue.waiting.to_string(),
-            format_byte_size(queue.waiting_bytes),
+            ByteSize(queue.waiting_bytes).to_string(),
             if queue.waiting > 0 { format_duration_ms(queue.oldest_ms) } else { "-".to_owned() },
             in_flight.to_string(),
             dead_letters.to_string(),

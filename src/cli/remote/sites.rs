@@ -1,10 +1,10 @@
 //! `rumormq sites`: lists the other sites, and the WAN links to them.
 
+use bytesize::ByteSize;
 use clap::Args;
 use rumormq::admin::view::{SiteView, SitesView};
 
 use super::ask::print;
-use super::backlogs::format_byte_size;
 use super::slow::format_duration_ms;
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
@@ -88,8 +88,8 @@ fn row(site: &SiteView) -> Vec<String> {
         Some(line),
         site.line.as_ref().map(|line| line.round_trip_ms.to_string()),
         percent(site.lost_packets, site.packets),
-        Some(format_byte_size(site.sent_bytes)),
-        Some(format_byte_size(site.received_bytes)),
+        Some(ByteSize(site.sent_bytes).to_string()),
+        Some(ByteSize(site.received_bytes).to_string()),
         percent(site.plain_bytes.saturating_sub(site.sent_bytes), site.plain_bytes),
         (site.backlog_messages > 0).then_some(waiting),
         site.catch_up_ms.filter(|_| site.backlog_messages > 0).map(format_duration_ms),
