@@ -8,18 +8,11 @@ pub struct PageCursor(pub String);
 
 impl PageCursor {
     pub(super) fn encode(&self) -> String {
-        self.0.bytes().map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(&self.0)
     }
 
     #[doc(hidden)]
     pub fn decode(text: &str) -> Option<PageCursor> {
-        let bytes = text.as_bytes().chunks(2).map(|digits| match digits {
-            [high, low] => {
-                let digit = |byte: &u8| char::from(*byte).to_digit(16);
-                u8::try_from(digit(high)? * 16 + digit(low)?).ok()
-            }
-            _ => None,
-        });
-        String::from_utf8(bytes.collect::<Option<_>>()?).ok().map(PageCursor)
+        String::from_utf8(hex::decode(text).ok()?).ok().map(PageCursor)
     }
 }

@@ -121,7 +121,7 @@ impl BackupChecksum {
     }
 
     fn hex(&self) -> String {
-        self.hash.clone().finish().as_ref().iter().map(|byte| format!("{byte:02x}")).collect()
+        hex::encode(self.hash.clone().finish())
     }
 }
 

@@ -50,13 +50,7 @@ impl Decisions {
                     cursor.and_then(|after| nodes.ask(node, |view| view.back_up(list, after)))
                 {
                     cursor = page.next.take().map(|hex| {
-                        String::from_utf8(
-                            (0..hex.len())
-                                .step_by(2)
-                                .flat_map(|at| u8::from_str_radix(&hex[at..at + 2], 16))
-                                .collect(),
-                        )
-                        .ok()
+                        String::from_utf8(hex::decode(hex).expect("a cursor is hexadecimal")).ok()
                     });
                     self.backup.push(page);
                 }

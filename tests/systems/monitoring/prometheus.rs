@@ -144,8 +144,5 @@ fn read(series: &Value) -> Series {
 }
 
 fn encode(text: &str) -> String {
-    let keep = |byte: u8| byte.is_ascii_alphanumeric();
-    text.bytes()
-        .map(|byte| if keep(byte) { char::from(byte).to_string() } else { format!("%{byte:02X}") })
-        .collect()
+    percent_encoding::utf8_percent_encode(text, percent_encoding::NON_ALPHANUMERIC).to_string()
 }
