@@ -11,7 +11,8 @@ use std::fmt;
 use std::sync::Arc;
 
 use ring::digest;
-use rumormq_mqtt::topic::{NodeId, Topic, TopicFilter};
+use rumormq_mqtt::topic::{Topic, TopicFilter};
+use rumormq_mqtt::topic_tree::NodeId;
 use smallvec::SmallVec;
 use smol_str::SmolStr;
 

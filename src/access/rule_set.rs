@@ -1,6 +1,6 @@
 //! References to rules with common conditions.
 
-use rumormq_mqtt::topic::NodeId;
+use rumormq_mqtt::topic_tree::NodeId;
 
 use super::actions::TopicActionSet;
 

@@ -9,3 +9,4 @@ pub mod codec;
 pub mod fuzz;
 pub mod message;
 pub mod topic;
+pub mod topic_tree;

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use rumormq_mqtt::topic::level_hash::LevelHasher;
-use rumormq_mqtt::topic::level_tree::{NodeId, TREE_ROOT_NODE, TopicLevelTree};
 use rumormq_mqtt::topic::{Level, ShareName, SubscriptionFilter, Topic, TopicFilter};
+use rumormq_mqtt::topic_tree::level_hash::LevelHasher;
+use rumormq_mqtt::topic_tree::level_tree::{NodeId, TREE_ROOT_NODE, TopicLevelTree};
 use slab::Slab;
 use smallvec::SmallVec;
 

@@ -44,9 +44,9 @@ pub use share::{
 use filter_trie::{FilterEntry, FilterTrie};
 use matched::MatchCollector;
 use rumormq_mqtt::codec::packet::QoS;
-use rumormq_mqtt::topic::level_hash::{LevelHasher, Prefixes};
-use rumormq_mqtt::topic::level_tree::NodeId;
 use rumormq_mqtt::topic::{ShareName, SubscriptionFilter, Topic, TopicFilter};
+use rumormq_mqtt::topic_tree::level_hash::{LevelHasher, Prefixes};
+use rumormq_mqtt::topic_tree::level_tree::NodeId;
 use rumormq_rules::SqlRuleSet;
 use rumormq_storage::history::History;
 use stamp::Stamps;

@@ -11,8 +11,8 @@ mod tests;
 use std::collections::BTreeSet;
 
 use rumormq_mqtt::topic::Topic;
-use rumormq_mqtt::topic::level_hash::LevelHasher;
-use rumormq_mqtt::topic::level_tree::{NodeId, TREE_ROOT_NODE, TopicLevelTree};
+use rumormq_mqtt::topic_tree::level_hash::LevelHasher;
+use rumormq_mqtt::topic_tree::level_tree::{NodeId, TREE_ROOT_NODE, TopicLevelTree};
 pub use search::RetainedTreeSearch;
 
 /// The retained messages, at most one for each topic.

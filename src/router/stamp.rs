@@ -29,7 +29,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 #[cfg(loom)]
 use loom::sync::atomic::{AtomicU64, Ordering};
-use rumormq_mqtt::topic::level_hash::Prefixes;
+use rumormq_mqtt::topic_tree::level_hash::Prefixes;
 
 /// A power of two. The counters take 32 KiB, so they stay in a core's first-level cache. The chance that an unrelated
 /// change affects one of a topic's four counters is 0.1 %.

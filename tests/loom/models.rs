@@ -2,13 +2,16 @@
 
 #![cfg(test)]
 
+// `stamp` finds the stand-in below under the name of its crate.
+extern crate self as rumormq_mqtt;
+
 #[path = "../../src/router/stamp.rs"]
 mod stamp;
 #[path = "../../src/cluster/stream/grace_period/thread.rs"]
 mod thread;
 
-/// A stand-in for the module `topic`. A topic has one prefix here, with a given hash.
-mod topic {
+/// A stand-in for the module `topic_tree`. A topic has one prefix here, with a given hash.
+mod topic_tree {
     pub mod level_hash {
         pub struct Prefixes(pub [u64; 1]);
 
@@ -28,7 +31,7 @@ use loom::sync::{Arc, RwLock};
 
 use stamp::Stamps;
 use thread::Thread;
-use topic::level_hash::Prefixes;
+use topic_tree::level_hash::Prefixes;
 
 /// A publish that has missed a new route is queued when the grace period after that route is over.
 #[test]

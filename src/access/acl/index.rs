@@ -2,7 +2,8 @@
 
 use std::collections::HashMap;
 
-use rumormq_mqtt::topic::{FilterIndex, Level, NodeId, TopicFilter};
+use rumormq_mqtt::topic::{Level, TopicFilter};
+use rumormq_mqtt::topic_tree::{FilterIndex, NodeId};
 
 use super::file::{AclRule, AclRuleEffect, AclRulePrecedence};
 use crate::actions::TopicActionSet;

@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use regex_lite::Regex;
-use rumormq_mqtt::topic::{FilterIndex, Level, NodeId, Topic, TopicFilter};
+use rumormq_mqtt::topic::{Level, Topic, TopicFilter};
+use rumormq_mqtt::topic_tree::{FilterIndex, NodeId};
 use serde::Deserialize;
 use smallvec::SmallVec;
 

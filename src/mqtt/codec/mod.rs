@@ -32,7 +32,6 @@ pub use connect::{connect_version, has_bridge_bit, set_bridge_bit};
 pub use error::{DecodeError, EncodeError};
 pub use fixed_header::{frame_len, is_publish, may_be_connect};
 pub use packet::Packet;
-#[doc(hidden)]
 pub use plain_ack::{AckKind, PlainAck};
 pub use publish::{PublishHead, encode_publish_head};
 

@@ -7,6 +7,7 @@ use parking_lot::RwLock;
 use super::{Topic, TopicFilter};
 
 /// A short list of filters. While it is empty, a match costs one load. No other lock is taken under its own.
+#[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct LiveFilterList {
     has_any: AtomicBool,

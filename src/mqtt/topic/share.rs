@@ -23,11 +23,18 @@ pub struct SubscriptionFilter {
     pub filter: TopicFilter,
 }
 
+#[doc(hidden)]
 impl ShareName {
     /// The name of the groups that stand for declared queues. The filter of such a group is the name of its queue.
-    #[doc(hidden)]
     pub const OF_QUEUES: &str = "$queued";
 
+    /// Returns whether this is the name of the groups that stand for declared queues.
+    pub fn is_of_queues(&self) -> bool {
+        &*self.0 == ShareName::OF_QUEUES
+    }
+}
+
+impl ShareName {
     /// Parses a name and copies the text.
     pub fn parse(name: &str) -> Result<Self, FilterError> {
         if name.is_empty() || name.len() > TOPIC_OR_FILTER_BYTES_MAX || name.contains(['/', '+', '#', '\0']) {
@@ -40,17 +47,11 @@ impl ShareName {
     pub fn as_str(&self) -> &str {
         &self.0
     }
-
-    /// Returns whether this is the name of the groups that stand for declared queues.
-    #[doc(hidden)]
-    pub fn is_of_queues(&self) -> bool {
-        &*self.0 == ShareName::OF_QUEUES
-    }
 }
 
+#[doc(hidden)]
 impl SubscriptionFilter {
     /// Returns the group of the declared queue with this name.
-    #[doc(hidden)]
     pub fn of_queue(name: &str) -> Result<Self, FilterError> {
         Ok(SubscriptionFilter {
             share: Some(ShareName(ShareName::OF_QUEUES.into())),
@@ -59,11 +60,12 @@ impl SubscriptionFilter {
     }
 
     /// Returns the name of the queue, if this is the group of one.
-    #[doc(hidden)]
     pub fn queue(&self) -> Option<&str> {
         self.share.as_ref().is_some_and(ShareName::is_of_queues).then(|| self.filter.as_str())
     }
+}
 
+impl SubscriptionFilter {
     /// Parses a filter and copies its parts. A text that begins with `$share/` is a shared subscription or an error;
     /// `$share` alone is an ordinary filter.
     pub fn parse(text: &str) -> Result<Self, FilterError> {
@@ -133,6 +135,7 @@ impl Serialize for SubscriptionFilter {
 
 /// Returns whether a filter, as a client writes it, may have No Local. A shared subscription must not [MQTT-3.8.3-4], and
 /// neither may a queue.
+#[doc(hidden)]
 pub fn allows_no_local(filter: &str) -> bool {
     !["$share/", "$jobs/", "$queue/"].iter().any(|prefix| filter.starts_with(prefix))
 }

@@ -2,8 +2,8 @@
 
 use std::collections::btree_set::Range;
 
-use rumormq_mqtt::topic::level_tree::{NodeId, TREE_ROOT_NODE};
 use rumormq_mqtt::topic::{Level, TopicFilter};
+use rumormq_mqtt::topic_tree::level_tree::{NodeId, TREE_ROOT_NODE};
 use smallvec::SmallVec;
 
 use super::{RetainedSlot, RetainedTrie};

@@ -8,18 +8,14 @@ use smallvec::SmallVec;
 use smol_str::SmolStr;
 
 use super::level_hash::LevelHasher;
-use super::level_tree::{TREE_ROOT_NODE, TopicLevelTree};
-use super::{Level, TopicFilter};
-
-#[doc(hidden)]
-pub use super::level_tree::NodeId;
+use super::level_tree::{NodeId, TREE_ROOT_NODE, TopicLevelTree};
+use crate::topic::{Level, TopicFilter};
 
 /// An index from filters to values. It only grows. Filters are stored under roots, so that several lists of rules share
 /// one index.
 ///
 /// A level may be variable, as `%c` is in the patterns of an ACL. The caller of a search says what it stands for. The
 /// search tries each variable level, so its time grows with the number of different ones at the same position.
-#[doc(hidden)]
 pub struct FilterIndex<V> {
     hasher: LevelHasher,
     tree: TopicLevelTree<FilterIndexNode<V>>,
@@ -45,7 +41,6 @@ pub(crate) type Fill<'a> = &'a dyn Fn(&str) -> Option<SmolStr>;
 
 /// A search was given up because it had to look at too many nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct FilterSearchLimitExceeded;
 
 /// A remaining part of a search, with the index of the level that is to match there.

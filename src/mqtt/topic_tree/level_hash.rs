@@ -4,7 +4,7 @@ use std::hash::BuildHasher;
 
 use rumormq_machine::FastHasher;
 
-use super::{Topic, TopicFilter};
+use crate::topic::{Topic, TopicFilter};
 
 /// Hashes single levels. All shards use one seed, so that a level has the same hash everywhere.
 #[derive(Default, Clone)]

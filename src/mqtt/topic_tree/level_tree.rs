@@ -10,7 +10,6 @@ use smol_str::SmolStr;
 use super::level_hash::{LevelHasher, mix};
 
 /// The index of a node in the slab. [`TREE_ROOT_NODE`] is no node's child, so 0 can stand for a missing child.
-#[doc(hidden)]
 pub type NodeId = u32;
 
 /// The root of every tree.
