@@ -105,7 +105,6 @@ pub mod edge;
 #[doc(hidden)]
 pub mod emulation;
 #[cfg(any(test, fuzzing))]
-#[doc(hidden)]
 pub mod fuzz;
 #[doc(hidden)]
 pub mod net;

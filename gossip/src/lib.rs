@@ -144,7 +144,6 @@ mod element;
 mod entry;
 mod event;
 #[cfg(any(test, fuzzing))]
-#[doc(hidden)]
 pub mod fuzz;
 mod hash;
 mod head;

@@ -20,9 +20,9 @@ use super::view::{
     UsersPage,
 };
 use super::{
-    Answers, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, ForgetRefused, Later, LeaveRefused,
-    LeaveRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery,
-    UserRefused,
+    Answers, ApiOperations, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, ForgetRefused, Later,
+    LeaveRefused, LeaveRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery,
+    SubscriptionsQuery, UserRefused,
 };
 use super::{MemberPageError, MemberPageRequest};
 use crate::broker::{Kick, Published, Unpublished};
@@ -148,11 +148,6 @@ impl NodeView for FakeNode {
         self.name.to_owned()
     }
 
-    fn reload(&self) -> Later<Option<ReloadAnswer>> {
-        let changes = vec!["max_inflight: 10, was 20".to_owned()];
-        Box::pin(async { Some(Ok(ReloadedView { changes, needs_restart: false })) })
-    }
-
     fn cluster(&self) -> ClusterView {
         cluster()
     }
@@ -170,11 +165,6 @@ impl NodeView for FakeNode {
 
     fn back_up(&self, _: BackupList, _: Option<String>) -> BackupPage {
         BackupPage::default()
-    }
-
-    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
-        let page = serde_json::to_vec(&self.back_up(request.list, request.after)).unwrap();
-        Box::pin(async { Ok(page) })
     }
 
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String> {
@@ -345,26 +335,6 @@ impl NodeView for FakeNode {
         Box::pin(async move { result })
     }
 
-    fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
-        let others = self.others.lock().clone();
-        Box::pin(async move {
-            let mut answers = Answers::new();
-            for other in others {
-                let (dispatcher, other): (PeerRequestDispatcher, std::sync::Arc<dyn NodeView>) =
-                    (PeerRequestDispatcher::default(), other);
-                super::serve_questions(&dispatcher, &other);
-                let (_, handler) =
-                    dispatcher.find(crate::cluster::wire::kind::QUESTION, &question).expect("a question");
-                answers.push((
-                    other.name(),
-                    handler(question.clone()).await.ok_or_else(|| "it cannot answer".to_owned()),
-                ));
-            }
-            answers.push(("silent@h".to_owned(), Err("it has not answered".to_owned())));
-            answers
-        })
-    }
-
     /// The fake node has no other node to drain to.
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused> {
         if request.drain {
@@ -401,5 +371,45 @@ impl NodeView for FakeNode {
 
     fn readiness(&self) -> Readiness {
         self.readiness.lock().clone()
+    }
+}
+
+impl ApiOperations for FakeNode {
+    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
+        let page = serde_json::to_vec(&self.back_up(request.list, request.after)).unwrap();
+        Box::pin(async { Ok(page) })
+    }
+
+    fn reload(&self) -> Later<Option<ReloadAnswer>> {
+        let changes = vec!["max_inflight: 10, was 20".to_owned()];
+        Box::pin(async { Some(Ok(ReloadedView { changes, needs_restart: false })) })
+    }
+
+    fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
+        let others = self.others.lock().clone();
+        Box::pin(async move {
+            let mut answers = Answers::new();
+            for other in others {
+                let (dispatcher, other): (PeerRequestDispatcher, std::sync::Arc<dyn NodeView>) =
+                    (PeerRequestDispatcher::default(), other);
+                super::serve_questions(&dispatcher, &other);
+                let (_, handler) =
+                    dispatcher.find(crate::cluster::wire::kind::QUESTION, &question).expect("a question");
+                answers.push((
+                    other.name(),
+                    handler(question.clone()).await.ok_or_else(|| "it cannot answer".to_owned()),
+                ));
+            }
+            answers.push(("silent@h".to_owned(), Err("it has not answered".to_owned())));
+            answers
+        })
+    }
+
+    fn publish_for_api(
+        &self,
+        message: Message,
+    ) -> Later<Result<Published, crate::broker::DetailedPublishError>> {
+        let published = self.publish(message);
+        Box::pin(async move { Ok(published.await?) })
     }
 }

@@ -17,6 +17,7 @@ mod endpoint;
 mod fake;
 mod handlers;
 mod inspection;
+mod operations;
 mod page;
 pub(crate) mod parameters;
 mod proxy;
@@ -32,29 +33,14 @@ mod topic_count;
 mod trace_question;
 pub mod view;
 
-#[doc(hidden)]
-pub use api::router;
 pub use authorization::Guard;
-#[doc(hidden)]
-#[doc(hidden)]
-pub use cursor::PageCursor;
-#[doc(hidden)]
-pub use handlers::backup::{MemberPageError, MemberPageRequest};
-#[doc(hidden)]
-pub use inspection::{Inspection, RecordsRefused, RecordsSearch, RetainedTextSearch};
-#[doc(hidden)]
-pub use page::ListPage;
 pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
     SubscriptionsQuery,
 };
 /// The name of [`PageRange`] in earlier releases.
 pub type Part = PageRange;
-#[doc(hidden)]
-pub use page::{FirstEntries, next_page};
 pub(crate) use question::serve_questions;
-#[doc(hidden)]
-pub use server::HttpServer;
 pub(crate) use server::RunningHttpServer;
 pub use view::{DrainStage, DrainView, ForgetRefused, LeaveRefused, LeaveRequest};
 
@@ -65,14 +51,25 @@ use tokio::sync::watch;
 
 pub use crate::broker::UserRefused;
 pub use crate::broker::{BansFull, Kick};
-use crate::broker::{DetailedPublishError, Published, Unpublished};
-use crate::cluster::AccessWatermark;
+use crate::broker::{Published, Unpublished};
 pub use crate::cluster::observe::Newest;
 pub use rumormq_access::bans::{Ban, BanTarget};
 use rumormq_mqtt::message::Message;
 use rumormq_mqtt::topic::Topic;
 pub use rumormq_router::observation::top_topics::{Counted, CountsFull};
 pub use rumormq_router::observation::trace::{Order, TracePart, TracerFull};
+
+// For the command and the tests.
+#[doc(hidden)]
+pub use self::{
+    api::router,
+    cursor::PageCursor,
+    handlers::backup::{MemberPageError, MemberPageRequest},
+    inspection::{Inspection, RecordsRefused, RecordsSearch, RetainedTextSearch},
+    operations::ApiOperations,
+    page::{FirstEntries, ListPage, next_page},
+    server::HttpServer,
+};
 use view::{
     BackupList, BackupPage, BansPage, ClientView, ClientsPage, ClusterView, EventView, LeavingView,
     MatchView, NodeStats, RestoredView, RetainedPage, RoutesPage, SlowSubscribersPage, SubscriptionsPage,
@@ -86,7 +83,7 @@ pub type Answers = Vec<(String, Result<Vec<u8>, String>)>;
 
 /// The data of a node for its HTTP API. Each call returns its own snapshot. Calls are short, because they run on a task
 /// that serves other requests, unless their description says otherwise.
-pub trait NodeView: Send + Sync + 'static {
+pub trait NodeView: ApiOperations + Send + Sync + 'static {
     /// Returns the node's name.
     fn name(&self) -> String;
     /// Returns the members of the cluster, as this node sees them.
@@ -101,12 +98,6 @@ pub trait NodeView: Send + Sync + 'static {
     fn clear_retained(&self, topic: Topic<'_>) -> bool;
     /// Returns the page of a backup that follows the entry `after`. It may take a while.
     fn back_up(&self, list: BackupList, after: Option<String>) -> BackupPage;
-    /// Fetches a page of a backup from another member. Returns it in JSON.
-    #[doc(hidden)]
-    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
-        let _ = request;
-        Box::pin(async { Err(MemberPageError::Unavailable("this node has no cluster".to_owned())) })
-    }
     /// Takes back a page of a backup, or returns why it does not. It may take a while.
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String>;
     /// Returns a page of the clients with a session on this node. It may take a while, and so may the following
@@ -145,19 +136,6 @@ pub trait NodeView: Send + Sync + 'static {
     /// Removes a user that was added, on all nodes. Returns false if there is none.
     fn remove_user(&self, name: &str) -> bool {
         let _ = name;
-        false
-    }
-    /// Waits until the nodes that can be reached have the users and bans that were changed on this node. Returns `None`
-    /// if the node has no such function.
-    #[doc(hidden)]
-    fn spread_access(&self) -> Later<Option<AccessWatermark>> {
-        Box::pin(async { None })
-    }
-    /// Puts the users and bans that this node has into force. Returns whether they include those up to the watermark.
-    /// It may take a while.
-    #[doc(hidden)]
-    fn enforce_access(&self, watermark: &AccessWatermark) -> bool {
-        let _ = watermark;
         false
     }
     /// Returns a page of the subscriptions of these clients.
@@ -207,25 +185,6 @@ pub trait NodeView: Send + Sync + 'static {
     fn trace(&self, order: Order, after: u64, bytes_max: usize) -> Result<TracePart, TracerFull>;
     /// Publishes a message. Access rules do not apply.
     fn publish(&self, message: Message) -> Later<Result<Published, Unpublished>>;
-    /// Like [`NodeView::publish`], with the exact reason for a refusal.
-    #[doc(hidden)]
-    fn publish_for_api(&self, message: Message) -> Later<Result<Published, DetailedPublishError>> {
-        let published = self.publish(message);
-        Box::pin(async move { Ok(published.await?) })
-    }
-    /// Returns the data for the console, if the node has it.
-    #[doc(hidden)]
-    fn inspection(&self) -> Option<std::sync::Arc<dyn Inspection>> {
-        None
-    }
-    /// Has the node read its settings and files again. The result is `None` if it does not know their sources, or starts or stops.
-    #[doc(hidden)]
-    fn reload(&self) -> Later<Option<view::ReloadAnswer>> {
-        Box::pin(async { None })
-    }
-    /// Sends an encoded request to all other nodes.
-    #[doc(hidden)]
-    fn ask_members(&self, question: Vec<u8>) -> Later<Answers>;
     /// Leaves the cluster for good, soon after this returns or after a drain. A second request ends a drain early.
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused>;
     /// Returns the progress of leaving.
@@ -239,13 +198,6 @@ pub trait NodeView: Send + Sync + 'static {
     /// Returns all metrics in the text format of Prometheus. It may take a while, and is called where it delays nothing
     /// else.
     fn metrics(&self) -> String;
-    /// Fetches the metrics of another member through the cluster. The result is `None` if there is no such member.
-    #[doc(hidden)]
-    fn member_metrics(&self, member: String) -> Later<Option<Result<String, String>>> {
-        let _ = member;
-        Box::pin(async { None })
-    }
-
     /// Returns all members as targets for Prometheus, including this one, sorted by name. A target with the label `__param_node`
     /// has the address of this node, which fetches that member's metrics.
     fn targets(&self) -> Vec<TargetGroup>;

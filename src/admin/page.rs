@@ -101,7 +101,6 @@ impl<T> FirstEntries<T> {
 }
 
 /// A page of one of the lists.
-#[doc(hidden)]
 pub trait ListPage {
     /// An entry of the list.
     type Entry;

@@ -56,8 +56,6 @@ pub use events::{EventKind, EventView, EventsView};
 pub use histories::{
     GapView, HistoriesView, PurgedHistoryView, RecordView, RecordedHistoryView, RecordsPage,
 };
-#[doc(hidden)]
-pub use invitations::{InvitationList, InvitationTerms};
 pub use invitations::{
     InvitationRequest, InvitationState, InvitationView, InvitationsView, NewInvitationView,
     RevokedInvitationView, RotateCookieRequest, RotatedCookieView,
@@ -74,7 +72,7 @@ pub use queues::{
     JobView, PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
     QueueView, QueuesView,
 };
-pub use reload::{ReloadAnswer, ReloadedView};
+pub use reload::ReloadedView;
 pub use sinks::{RuleView, SinkActedView, SinkAction, SinkErrorView, SinkRequest, SinkView, SinksView};
 pub use sites::{LineView, SiteView, SitesView};
 pub use slow::{SlowSubscriberView, SlowSubscribersPage};
@@ -89,6 +87,20 @@ pub use trace::{Happening, MissingView, TraceEvent, TraceRequest, TraceView, Tra
 pub use users::{
     ChangedUsersView, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,
     UserRequest, UserView, UsersPage,
+};
+
+// For the command and the tests.
+#[doc(hidden)]
+pub use self::{
+    configuration::{apply_request, rollback_request},
+    histories::joined_gaps,
+    invitations::{InvitationList, InvitationTerms},
+    leaving::UNMET_LEAVE_EVENT,
+    overview::address_adds_to_name,
+    queues::queue_request,
+    reload::ReloadAnswer,
+    team::{operator_request, password_request},
+    users::user_changes,
 };
 
 /// `GET /api/v1/cluster`.

@@ -14,7 +14,6 @@ const LISTENER_TABLES_MAX: usize = 32;
 const RESERVED_LISTENER_NAMES: [&str; 3] = ["node", "cluster", "http"];
 
 /// A listener for clients.
-#[doc(hidden)]
 pub struct ClientListener {
     /// The name: that of the setting, or that in the table.
     pub name: &'static str,
@@ -36,13 +35,6 @@ impl Config {
     /// Returns the listeners for clients, with their names.
     pub fn client_listeners(&self) -> impl Iterator<Item = (&'static str, SocketAddr)> {
         self.listeners_with_settings().into_iter().map(|listener| (listener.name, listener.address))
-    }
-
-    /// Returns the files for TLS, if `mqtts` or `wss` uses it.
-    #[doc(hidden)]
-    pub fn tls_files(&self) -> Result<Option<TlsFiles>, ConfigError> {
-        let mut of_settings = self.listeners_with_settings().into_iter().filter(|it| !it.has_table());
-        of_settings.find(|it| it.protocol.has_tls()).map_or(Ok(None), |listener| listener.tls_files())
     }
 
     /// Returns the listeners for clients, with all settings that apply on them. The first one is for MQTT over TCP.

@@ -10,7 +10,6 @@ use std::sync::Arc;
 use toml::de::DeTable;
 
 pub use self::secret_source::{InvalidSecretSource, SecretSource};
-#[doc(hidden)]
 pub use self::texts::{TextChanges, joined, merged, widenings, without_secrets};
 use rumormq_machine::text_file::{self, TextFileKind};
 

@@ -43,12 +43,7 @@ use tracing::level_filters::LevelFilter;
 
 pub use advertise::advertised;
 pub use change::{Change, Counts};
-pub use client_listeners::ClientListener;
 pub(crate) use common::LOSES_ACCESS_RULES;
-#[doc(hidden)]
-pub use common::{
-    CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, joined, merged, widenings, without_secrets,
-};
 pub use common::{InvalidSecretSource, SecretSource};
 pub use default_file::default_file;
 pub use error::{ConfigError, ConfigErrors, Origin, Place};
@@ -58,16 +53,8 @@ pub use log_filter::{InvalidLogFilter, LogFilter, LogFormat};
 pub use rumormq_gossip::seal::Cookie;
 pub use rumormq_gossip::{InvalidNodeName, NodeName};
 pub use setting::{Section, Setting};
-#[doc(hidden)]
-pub use settings::LARGEST_PACKET;
 pub use settings::SETTINGS;
-#[doc(hidden)]
-pub use sources::unquoted;
 pub use sources::{Resolution, Sources};
-#[doc(hidden)]
-pub use table_edit::{JsonTable, TableEdit, TableList};
-#[doc(hidden)]
-pub use table_edit::{TableEditError, basic_string};
 pub use token::{AdminToken, TokenError};
 
 pub use crate::bridge::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, RenamedTopic};
@@ -99,6 +86,18 @@ use rumormq_storage::backlog::UNLIMITED;
 pub use rumormq_storage::backlog::{Overflow as BacklogOverflow, Overflow as ForwardOverflow};
 pub use rumormq_storage::history::HistoryConfig;
 pub use rumormq_storage::store::Fsync;
+
+// For the command and the tests.
+#[doc(hidden)]
+pub use self::{
+    client_listeners::ClientListener,
+    common::{
+        CommonConfig, TEXT_MAX as COMMON_TEXT_MAX, TextChanges, joined, merged, widenings, without_secrets,
+    },
+    settings::LARGEST_PACKET,
+    sources::unquoted,
+    table_edit::{JsonTable, TableEdit, TableEditError, TableList, basic_string},
+};
 
 /// All settings of a node. Start from [`Config::default`] and change what you need.
 ///
@@ -635,8 +634,7 @@ impl Config {
     }
 
     /// Returns the files for TLS on links, if links use it.
-    #[doc(hidden)]
-    pub fn cluster_tls_files(&self) -> Result<Option<LinkTlsFiles>, ConfigError> {
+    pub(crate) fn cluster_tls_files(&self) -> Result<Option<LinkTlsFiles>, ConfigError> {
         let files =
             [&self.cluster_tls_certificate_file, &self.cluster_tls_key_file, &self.cluster_tls_ca_file];
         if files.iter().all(|file| file.is_none()) {

@@ -47,7 +47,6 @@ const YEAR: u64 = 365 * 24 * HOUR;
 /// More than any machine has room for.
 const PRACTICALLY_UNLIMITED: u64 = 1 << 40;
 /// The largest packet that also fits into a frame between nodes.
-#[doc(hidden)]
 pub const LARGEST_PACKET: u64 = (crate::cluster::wire::frame::MAX_BODY_LEN - (1 << 20)) as u64;
 
 /// All settings, in the order of help and of `examples/rumormq.toml`, which is generated from them: `cargo run -- check

@@ -218,7 +218,6 @@ fn strip_leftover_quotes(setting: &Setting, origin: &Origin, text: String) -> Re
 }
 
 /// Returns the text without surrounding blanks and a pair of quotes.
-#[doc(hidden)]
 pub fn unquoted(text: &str) -> &str {
     let text = text.trim();
     let between = |quote: char| text.strip_prefix(quote)?.strip_suffix(quote);

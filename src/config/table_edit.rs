@@ -243,7 +243,6 @@ pub(super) fn multiline_string(text: &str) -> String {
 }
 
 /// Returns a text as a value of TOML, on one line.
-#[doc(hidden)]
 pub fn basic_string(text: &str) -> String {
     // TOML has the escapes of JSON, and needs one for DEL.
     Value::from(text).to_string().replace('\u{7f}', "\\u007f")

@@ -43,7 +43,7 @@ use rumormq_storage::backlog::BlockStore;
 use tokio::task::JoinHandle;
 
 use crate::admin::view::{InvitationRequest, NewInvitationView};
-use crate::admin::{Guard, HttpServer, NodeView, RunningHttpServer};
+use crate::admin::{ApiOperations, Guard, HttpServer, NodeView, RunningHttpServer};
 use crate::bridge::{BridgeSetupError, Bridges};
 use crate::broker::client::BrokerCloseReason;
 use crate::broker::{Broker, Limits, ProcessLoadSample};
@@ -72,21 +72,19 @@ use configuration::{BridgePlacement, ConfigApplier};
 use departure::{DrainPlan, NodeShutdownState};
 use drain::DrainDriver;
 use identity_file::{IdentityWriter, StartIdentity};
-#[doc(hidden)]
-pub use inspection::AUDIT_LOG_TARGET;
 use inspection::{AuditWriter, ConsoleInspector, InspectedNodeParts};
 #[cfg(any(test, fuzzing))]
 pub(crate) use joining::fuzz as fuzz_invitation;
 use joining::{CookieRotationCoordinator, Cookies, Inviter};
 use listeners::TlsByListener;
-#[doc(hidden)]
-pub use preflight::unusable_files;
 use saver::{PersistenceDirectory, PersistenceHandle};
 pub use subscription::{SubscribeError, Subscription};
 use tls_files::TlsFilesInUse;
-#[doc(hidden)]
-pub use tls_files::tls_paths;
 use view::NodeApiBackend;
+
+// For the command and the tests.
+#[doc(hidden)]
+pub use self::{inspection::AUDIT_LOG_TARGET, preflight::unusable_files, tls_files::tls_paths};
 
 /// The reason why a node does not start.
 #[derive(Debug, thiserror::Error)]
@@ -243,9 +241,11 @@ impl Node {
     pub async fn start(config: Config) -> Result<Node, StartError> {
         Node::start_and_report_http(config, &mut |_| ()).await
     }
+}
 
+#[doc(hidden)]
+impl Node {
     /// Like [`Node::start`]. Calls `report_http` with the address of the HTTP API as soon as that answers.
-    #[doc(hidden)]
     pub async fn start_and_report_http(
         mut config: Config,
         report_http: &mut (dyn FnMut(SocketAddr) + Send),
@@ -491,6 +491,17 @@ impl Node {
         })
     }
 
+    /// Returns the node's part of the cluster, for simulations.
+    pub fn cluster(&self) -> &Arc<Cluster> {
+        &self.cluster
+    }
+
+    pub async fn publish_message(&self, message: Message) -> Result<Published, Unpublished> {
+        Ok(self.broker.publishing.publish_for_operator(message).await?)
+    }
+}
+
+impl Node {
     /// Returns the node's name.
     pub fn name(&self) -> &NodeName {
         &self.name
@@ -532,12 +543,6 @@ impl Node {
         self.https
     }
 
-    /// Returns the node's part of the cluster, for simulations.
-    #[doc(hidden)]
-    pub fn cluster(&self) -> &Arc<Cluster> {
-        &self.cluster
-    }
-
     /// Returns the data that the HTTP API shows.
     pub fn view(&self) -> Arc<dyn NodeView> {
         self.view.clone()
@@ -566,11 +571,6 @@ impl Node {
         let mut message = Message::new(topic, payload);
         message.qos = message.qos.min(self.broker.context.limits().capabilities.max_qos);
         self.publish_message(message).await
-    }
-
-    #[doc(hidden)]
-    pub async fn publish_message(&self, message: Message) -> Result<Published, Unpublished> {
-        Ok(self.broker.publishing.publish_for_operator(message).await?)
     }
 
     /// Subscribes to a topic filter. Access rules do not apply. Returns when every live node has the route.
@@ -705,7 +705,7 @@ impl Node {
     async fn report_leave_abandoned(&self, why: &str) {
         record_own_node_event(
             &self.cluster,
-            &format!("{}, because {why}", crate::admin::LeaveRequest::UNMET),
+            &format!("{}, because {why}", crate::admin::view::UNMET_LEAVE_EVENT),
         );
         tokio::time::sleep(drain::LINGER_AFTER_DRAIN).await;
     }

@@ -30,7 +30,6 @@ struct TlsFileInUse {
 }
 
 /// Returns the paths of all files for TLS in a valid configuration.
-#[doc(hidden)]
 pub fn tls_paths(config: &Config) -> Vec<PathBuf> {
     let mut paths = Vec::new();
     for_each_tls_file(config, |_, path, _| paths.extend(path.map(Path::to_owned)));

@@ -39,9 +39,9 @@ use crate::admin::view::{
 };
 use crate::admin::view::{SinkActedView, SinkAction, SinksView};
 use crate::admin::{
-    Answers, ClientsQuery, FirstEntries, ForgetRefused, Guard, Later, LeaveRefused, LeaveRequest,
-    MemberPageError, MemberPageRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery,
-    SlowQuery, SubscriptionsQuery,
+    Answers, ApiOperations, ClientsQuery, FirstEntries, ForgetRefused, Guard, Later, LeaveRefused,
+    LeaveRequest, MemberPageError, MemberPageRequest, NodeView, PageRange, Readiness, RetainedQuery,
+    RoutesQuery, SlowQuery, SubscriptionsQuery,
 };
 use crate::broker::{BansFull, Broker, DetailedPublishError, Kick, Published, Unpublished, UserRefused};
 use crate::cluster::observe::{EventSubject, Newest, RecordedClusterEvent};
@@ -206,11 +206,6 @@ impl NodeView for NodeApiBackend {
         }
     }
 
-    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
-        let cluster = self.cluster.clone();
-        Box::pin(async move { backup_transfer::fetch_member_backup_page(&cluster, request).await })
-    }
-
     fn restore(&self, page: &BackupPage) -> Result<RestoredView, String> {
         backup::restore(&self.broker, page, true)
     }
@@ -302,54 +297,6 @@ impl NodeView for NodeApiBackend {
         was_added
     }
 
-    fn spread_access(&self) -> Later<Option<AccessWatermark>> {
-        let (cluster, storage) = (self.cluster.clone(), self.broker.storage.clone());
-        Box::pin(async move {
-            // Otherwise a node that is alone, and is killed right after its answer, would take the change back.
-            let mut stored = std::pin::pin!(storage.stored(2 * DISK_HANGS_AFTER).fuse());
-            let (is_stored, watermark) = tokio::join!(
-                tokio::time::timeout(ADMIN_CHANGE_STORE_TIMEOUT, &mut stored),
-                cluster.sets.spread_access()
-            );
-            if is_stored != Ok(true) {
-                // After this time, each node that has the change has written it, or knows that its disk stalls.
-                tokio::time::sleep(DISK_STALLS_AFTER + ADMIN_CHANGE_STORE_TIMEOUT / 4).await;
-                // With a keeper and a prompt disk, only the keeper is late, and the answer names it.
-                while !stored.is_terminated()
-                    && !storage.is_disk_failing()
-                    && (storage.is_disk_stalled() || !storage.gate.waits_for_replica())
-                {
-                    let _ = tokio::time::timeout(ADMIN_CHANGE_STORE_TIMEOUT, &mut stored).await;
-                }
-            }
-            Some(watermark)
-        })
-    }
-
-    fn enforce_access(&self, watermark: &AccessWatermark) -> bool {
-        let has_all = self.cluster.sets.has_access_changes_up_to(watermark);
-        self.broker.permissions.apply_users();
-        self.broker.permissions.enforce_bans();
-        self.broker.subscriptions.apply_user_rights();
-        self.inspector.node.configuration.update(None);
-        crate::edge::end_revoked_edge_sessions(&self.broker);
-        // A crash would undo a change that is not on the disk.
-        has_all && !self.broker.storage.is_disk_failing() && !self.broker.storage.is_disk_stalled()
-    }
-
-    fn reload(&self) -> Later<Option<ReloadAnswer>> {
-        let reloads = self.reloads.lock().clone();
-        Box::pin(async move {
-            let (answer, answered) = oneshot::channel();
-            reloads?.send(answer).await.ok()?;
-            answered.await.ok()
-        })
-    }
-
-    fn inspection(&self) -> Option<Arc<dyn crate::admin::Inspection>> {
-        Some(self.inspector.clone())
-    }
-
     fn subscriptions(&self, query: &SubscriptionsQuery) -> SubscriptionsPage {
         clients::subscriptions(&self.broker, &self.client_pages, &self.name(), query)
     }
@@ -410,23 +357,6 @@ impl NodeView for NodeApiBackend {
         Box::pin(async move { Ok(broker.publishing.publish_for_operator(message).await?) })
     }
 
-    fn publish_for_api(&self, message: Message) -> Later<Result<Published, DetailedPublishError>> {
-        let broker = self.broker.clone();
-        Box::pin(async move { broker.publishing.publish_for_operator(message).await })
-    }
-
-    fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
-        let cluster = self.cluster.clone();
-        Box::pin(async move {
-            let answers =
-                cluster.requests.ask_encoded(EncodedRequest::of_operator(question), &|_| true).await;
-            answers
-                .into_iter()
-                .map(|(node, answer)| (node.to_string(), answer.map_err(|why| why.to_string())))
-                .collect()
-        })
-    }
-
     fn leave(&self, request: &LeaveRequest) -> Result<(), LeaveRefused> {
         let needs_another = request.drain && !self.departure.is_draining()
             || self.cluster.replicas.needs_keeper_before_leaving();
@@ -471,13 +401,6 @@ impl NodeView for NodeApiBackend {
         gateway::targets(&self.cluster)
     }
 
-    fn member_metrics(&self, member: String) -> Later<Option<Result<String, String>>> {
-        let cluster = self.cluster.clone();
-        Box::pin(async move {
-            Some(gateway::fetch_member_metrics(&cluster, &member).await?.map_err(|why| why.to_string()))
-        })
-    }
-
     fn readiness(&self) -> Readiness {
         if let Some(reason) = self.departure.reason() {
             return Readiness::NotReady(reason.to_owned());
@@ -507,6 +430,85 @@ impl NodeView for NodeApiBackend {
             Some(lag) => Readiness::NotReady(format!("{} s behind a live member", lag.as_secs())),
             None => Readiness::Ready,
         }
+    }
+}
+
+impl ApiOperations for NodeApiBackend {
+    fn back_up_member(&self, request: MemberPageRequest) -> Later<Result<Vec<u8>, MemberPageError>> {
+        let cluster = self.cluster.clone();
+        Box::pin(async move { backup_transfer::fetch_member_backup_page(&cluster, request).await })
+    }
+
+    fn spread_access(&self) -> Later<Option<AccessWatermark>> {
+        let (cluster, storage) = (self.cluster.clone(), self.broker.storage.clone());
+        Box::pin(async move {
+            // Otherwise a node that is alone, and is killed right after its answer, would take the change back.
+            let mut stored = std::pin::pin!(storage.stored(2 * DISK_HANGS_AFTER).fuse());
+            let (is_stored, watermark) = tokio::join!(
+                tokio::time::timeout(ADMIN_CHANGE_STORE_TIMEOUT, &mut stored),
+                cluster.sets.spread_access()
+            );
+            if is_stored != Ok(true) {
+                // After this time, each node that has the change has written it, or knows that its disk stalls.
+                tokio::time::sleep(DISK_STALLS_AFTER + ADMIN_CHANGE_STORE_TIMEOUT / 4).await;
+                // With a keeper and a prompt disk, only the keeper is late, and the answer names it.
+                while !stored.is_terminated()
+                    && !storage.is_disk_failing()
+                    && (storage.is_disk_stalled() || !storage.gate.waits_for_replica())
+                {
+                    let _ = tokio::time::timeout(ADMIN_CHANGE_STORE_TIMEOUT, &mut stored).await;
+                }
+            }
+            Some(watermark)
+        })
+    }
+
+    fn enforce_access(&self, watermark: &AccessWatermark) -> bool {
+        let has_all = self.cluster.sets.has_access_changes_up_to(watermark);
+        self.broker.permissions.apply_users();
+        self.broker.permissions.enforce_bans();
+        self.broker.subscriptions.apply_user_rights();
+        self.inspector.node.configuration.update(None);
+        crate::edge::end_revoked_edge_sessions(&self.broker);
+        // A crash would undo a change that is not on the disk.
+        has_all && !self.broker.storage.is_disk_failing() && !self.broker.storage.is_disk_stalled()
+    }
+
+    fn publish_for_api(&self, message: Message) -> Later<Result<Published, DetailedPublishError>> {
+        let broker = self.broker.clone();
+        Box::pin(async move { broker.publishing.publish_for_operator(message).await })
+    }
+
+    fn inspection(&self) -> Option<Arc<dyn crate::admin::Inspection>> {
+        Some(self.inspector.clone())
+    }
+
+    fn reload(&self) -> Later<Option<ReloadAnswer>> {
+        let reloads = self.reloads.lock().clone();
+        Box::pin(async move {
+            let (answer, answered) = oneshot::channel();
+            reloads?.send(answer).await.ok()?;
+            answered.await.ok()
+        })
+    }
+
+    fn ask_members(&self, question: Vec<u8>) -> Later<Answers> {
+        let cluster = self.cluster.clone();
+        Box::pin(async move {
+            let answers =
+                cluster.requests.ask_encoded(EncodedRequest::of_operator(question), &|_| true).await;
+            answers
+                .into_iter()
+                .map(|(node, answer)| (node.to_string(), answer.map_err(|why| why.to_string())))
+                .collect()
+        })
+    }
+
+    fn member_metrics(&self, member: String) -> Later<Option<Result<String, String>>> {
+        let cluster = self.cluster.clone();
+        Box::pin(async move {
+            Some(gateway::fetch_member_metrics(&cluster, &member).await?.map_err(|why| why.to_string()))
+        })
     }
 }
 

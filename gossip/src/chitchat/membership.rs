@@ -105,55 +105,6 @@ impl Membership {
         Membership::start_with_links(config, Arc::new(NoLinks)).await
     }
 
-    /// Like [`Membership::start`], for an application that has its own connections between nodes.
-    #[doc(hidden)]
-    pub async fn start_with_links(
-        config: MembershipConfig,
-        links: Arc<dyn ApplicationLinks>,
-    ) -> Result<(Membership, mpsc::Receiver<Observation>), StartError> {
-        if config.me.incarnation.0 > MAX_INCARNATION {
-            return Err(StartError::Incarnation(config.me.incarnation.0));
-        }
-        config.socket.ready().await.map_err(StartError::Socket)?;
-        let mut boot = [0; 16];
-        getrandom::fill(&mut boot).map_err(|_| StartError::Randomness)?;
-        let counters = Arc::new(GossipCounters::default());
-        let codec = DatagramCodec::new(&config.cluster, config.keys.as_ref(), boot, counters.clone());
-        let horizon = config.gossip_interval.mul_f64(config.phi);
-        let (seeds, given) = watch::channel(config.seeds.clone());
-        let shared = Arc::new(MembershipShared {
-            counters,
-            heard: HeardAddresses::default(),
-            seeds,
-            keys: Mutex::default(),
-            recovered: Mutex::default(),
-            codec: Mutex::new(codec),
-            detector: Mutex::new(FailureDetector::new(MemberId::of(&config.me), horizon, now())),
-            keys_changed: AtomicBool::new(true),
-            ways_changed: AtomicBool::new(true),
-            wake: Notify::new(),
-        });
-        let first = if config.silent { GossipParticipation::Silent } else { GossipParticipation::Speaks };
-        let (voice, present_voice) = watch::channel(first);
-        let (stop, stopping) = watch::channel(false);
-        let (stopped_sender, stopped) = watch::channel(false);
-        let (observations, observed) = mpsc::channel(QUEUED_OBSERVATIONS_MAX);
-        let (resolved_sender, resolved) = watch::channel(Vec::new());
-        tokio::spawn(seeds::keep_resolving_seeds(given, resolved_sender));
-        let (messages, received) = mpsc::channel(QUEUED_LINK_MESSAGES_MAX);
-        let (socket, seeds) =
-            (config.socket.clone(), Seeds::new(config.advertise, config.gossip_interval, resolved));
-        let driver = MembershipDriver::new(config, shared.clone(), links, seeds, observations);
-        tokio::spawn(async move {
-            if wait_for_participation(&*socket, present_voice, stopping.clone()).await {
-                driver.run(MembershipDriverInputs { messages: received, stopping }).await;
-            }
-            stopped_sender.send_replace(true);
-        });
-        let (voice, stop) = (Arc::new(voice), Arc::new(stop));
-        Ok((Membership { shared, messages, voice, stop, stopped }, observed))
-    }
-
     /// Begins to send and receive, if the configuration is [silent](MembershipConfig::silent).
     pub fn speak(&self) {
         self.voice.send_replace(GossipParticipation::Speaks);
@@ -233,6 +184,54 @@ impl Membership {
 /// For applications with [`ApplicationLinks`].
 #[doc(hidden)]
 impl Membership {
+    /// Like [`Membership::start`], for an application that has its own connections between nodes.
+    pub async fn start_with_links(
+        config: MembershipConfig,
+        links: Arc<dyn ApplicationLinks>,
+    ) -> Result<(Membership, mpsc::Receiver<Observation>), StartError> {
+        if config.me.incarnation.0 > MAX_INCARNATION {
+            return Err(StartError::Incarnation(config.me.incarnation.0));
+        }
+        config.socket.ready().await.map_err(StartError::Socket)?;
+        let mut boot = [0; 16];
+        getrandom::fill(&mut boot).map_err(|_| StartError::Randomness)?;
+        let counters = Arc::new(GossipCounters::default());
+        let codec = DatagramCodec::new(&config.cluster, config.keys.as_ref(), boot, counters.clone());
+        let horizon = config.gossip_interval.mul_f64(config.phi);
+        let (seeds, given) = watch::channel(config.seeds.clone());
+        let shared = Arc::new(MembershipShared {
+            counters,
+            heard: HeardAddresses::default(),
+            seeds,
+            keys: Mutex::default(),
+            recovered: Mutex::default(),
+            codec: Mutex::new(codec),
+            detector: Mutex::new(FailureDetector::new(MemberId::of(&config.me), horizon, now())),
+            keys_changed: AtomicBool::new(true),
+            ways_changed: AtomicBool::new(true),
+            wake: Notify::new(),
+        });
+        let first = if config.silent { GossipParticipation::Silent } else { GossipParticipation::Speaks };
+        let (voice, present_voice) = watch::channel(first);
+        let (stop, stopping) = watch::channel(false);
+        let (stopped_sender, stopped) = watch::channel(false);
+        let (observations, observed) = mpsc::channel(QUEUED_OBSERVATIONS_MAX);
+        let (resolved_sender, resolved) = watch::channel(Vec::new());
+        tokio::spawn(seeds::keep_resolving_seeds(given, resolved_sender));
+        let (messages, received) = mpsc::channel(QUEUED_LINK_MESSAGES_MAX);
+        let (socket, seeds) =
+            (config.socket.clone(), Seeds::new(config.advertise, config.gossip_interval, resolved));
+        let driver = MembershipDriver::new(config, shared.clone(), links, seeds, observations);
+        tokio::spawn(async move {
+            if wait_for_participation(&*socket, present_voice, stopping.clone()).await {
+                driver.run(MembershipDriverInputs { messages: received, stopping }).await;
+            }
+            stopped_sender.send_replace(true);
+        });
+        let (voice, stop) = (Arc::new(voice), Arc::new(stop));
+        Ok((Membership { shared, messages, voice, stop, stopped }, observed))
+    }
+
     /// Handles a change of [`ApplicationLinks::ways`].
     pub fn handle_ways(&self) {
         self.shared.ways_changed.store(true, Ordering::Release);

@@ -94,17 +94,14 @@ pub struct RollbackRequest {
     pub base: Option<String>,
 }
 
-impl RollbackRequest {
-    /// Creates a request from all its fields, for the command.
-    #[doc(hidden)]
-    pub fn new(
-        revision: Option<String>,
-        by: Option<String>,
-        dry_run: bool,
-        base: Option<String>,
-    ) -> RollbackRequest {
-        RollbackRequest { revision, by, dry_run, base }
-    }
+/// Creates a request from all its fields, for the command.
+pub fn rollback_request(
+    revision: Option<String>,
+    by: Option<String>,
+    dry_run: bool,
+    base: Option<String>,
+) -> RollbackRequest {
+    RollbackRequest { revision, by, dry_run, base }
 }
 
 /// The body of `POST /api/v1/config`.
@@ -128,18 +125,15 @@ pub struct ApplyRequest {
     pub base: Option<String>,
 }
 
-impl ApplyRequest {
-    /// Creates a request from all its fields, for the command.
-    #[doc(hidden)]
-    pub fn new(
-        text: String,
-        merge: bool,
-        by: Option<String>,
-        dry_run: bool,
-        base: Option<String>,
-    ) -> ApplyRequest {
-        ApplyRequest { text, merge, by, dry_run, base }
-    }
+/// Creates a request from all its fields, for the command.
+pub fn apply_request(
+    text: String,
+    merge: bool,
+    by: Option<String>,
+    dry_run: bool,
+    base: Option<String>,
+) -> ApplyRequest {
+    ApplyRequest { text, merge, by, dry_run, base }
 }
 
 /// The answer to `POST /api/v1/config` and `POST /api/v1/config/tables`.

@@ -69,19 +69,15 @@ pub struct GapView {
     pub possible: bool,
 }
 
-impl GapView {
-    /// Returns the gaps, with those of one kind joined that touch each other.
-    #[doc(hidden)]
-    pub fn joined(mut gaps: Vec<GapView>) -> Vec<GapView> {
-        gaps.sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
-        gaps.dedup_by(|next, gap| {
-            let touches =
-                (next.lost, next.possible) == (gap.lost, gap.possible) && next.after_us <= gap.until_us;
-            gap.until_us = if touches { gap.until_us.max(next.until_us) } else { gap.until_us };
-            touches
-        });
-        gaps
-    }
+/// Returns the gaps, with those of one kind joined that touch each other.
+pub fn joined_gaps(mut gaps: Vec<GapView>) -> Vec<GapView> {
+    gaps.sort_by_key(|gap| (gap.lost, gap.possible, gap.after_us));
+    gaps.dedup_by(|next, gap| {
+        let touches = (next.lost, next.possible) == (gap.lost, gap.possible) && next.after_us <= gap.until_us;
+        gap.until_us = if touches { gap.until_us.max(next.until_us) } else { gap.until_us };
+        touches
+    });
+    gaps
 }
 
 /// `DELETE /api/v1/histories/{id}`.

@@ -63,7 +63,6 @@ impl Default for InvitationRequest {
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(rename = "InvitationRequest")]
-#[doc(hidden)]
 pub struct InvitationTerms {
     /// How long the invitation lasts: at most a year.
     pub seconds: u64,
@@ -86,8 +85,8 @@ impl Default for InvitationTerms {
 /// `GET /api/v1/invitations`.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "InvitationsView")]
-#[doc(hidden)]
 pub struct InvitationList {
+    /// The invitations.
     #[serde(flatten)]
     pub all: InvitationsView,
     /// The identifiers of those that are for images.

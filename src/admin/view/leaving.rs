@@ -21,11 +21,10 @@ pub struct LeaveRequest {
     pub grace_seconds: Option<f64>,
 }
 
-impl LeaveRequest {
-    /// The beginning of the event by which a node says that it only stops. The reason follows.
-    #[doc(hidden)]
-    pub const UNMET: &str = "has not left, and only stops";
+/// The beginning of the event by which a node says that it only stops. The reason follows.
+pub const UNMET_LEAVE_EVENT: &str = "has not left, and only stops";
 
+impl LeaveRequest {
     /// Returns the requested time of grace, if there is one.
     pub fn grace(&self) -> Option<Duration> {
         self.grace_seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok())

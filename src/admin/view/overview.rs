@@ -67,13 +67,10 @@ pub struct NodeOverview {
     pub silent: Option<String>,
 }
 
-impl NodeOverview {
-    /// Returns whether an address says more of a node's machine than its name does.
-    #[doc(hidden)]
-    pub fn address_adds_to_name(name: &str, address: &str) -> bool {
-        let host = address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']);
-        name.rsplit('@').next().is_some_and(|it| it.trim_matches(['[', ']']) != host) && host != "127.0.0.1"
-    }
+/// Returns whether an address says more of a node's machine than its name does.
+pub fn address_adds_to_name(name: &str, address: &str) -> bool {
+    let host = address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']);
+    name.rsplit('@').next().is_some_and(|it| it.trim_matches(['[', ']']) != host) && host != "127.0.0.1"
 }
 
 /// A link that carries less than it is given.

@@ -45,12 +45,9 @@ pub struct QueueRequest {
     pub action: QueueAction,
 }
 
-impl QueueRequest {
-    /// Creates a request from all its fields, for the command.
-    #[doc(hidden)]
-    pub fn new(action: QueueAction) -> QueueRequest {
-        QueueRequest { action }
-    }
+/// Creates a request from all its fields, for the command.
+pub fn queue_request(action: QueueAction) -> QueueRequest {
+    QueueRequest { action }
 }
 
 /// An operator's order for a queue.

@@ -13,5 +13,4 @@ pub struct ReloadedView {
 }
 
 /// The changes of a reload, or the mistakes because of which nothing has changed.
-#[doc(hidden)]
 pub type ReloadAnswer = Result<ReloadedView, Vec<String>>;

@@ -53,19 +53,16 @@ pub struct OperatorRequest {
     pub replace: bool,
 }
 
-impl OperatorRequest {
-    /// Creates a request from all its fields, for the command.
-    #[doc(hidden)]
-    pub fn new(
-        name: String,
-        role: Role,
-        payloads: bool,
-        password: Option<String>,
-        verifier: Option<String>,
-        replace: bool,
-    ) -> OperatorRequest {
-        OperatorRequest { name, role, payloads, password, verifier, replace }
-    }
+/// Creates a request from all its fields, for the command.
+pub fn operator_request(
+    name: String,
+    role: Role,
+    payloads: bool,
+    password: Option<String>,
+    verifier: Option<String>,
+    replace: bool,
+) -> OperatorRequest {
+    OperatorRequest { name, role, payloads, password, verifier, replace }
 }
 
 /// The answer to `POST /api/v1/operators`.
@@ -109,12 +106,9 @@ pub struct PasswordRequest {
     pub current: Option<String>,
 }
 
-impl PasswordRequest {
-    /// Creates a request from all its fields, for the command.
-    #[doc(hidden)]
-    pub fn new(password: String, current: Option<String>) -> PasswordRequest {
-        PasswordRequest { password, current }
-    }
+/// Creates a request from all its fields, for the command.
+pub fn password_request(password: String, current: Option<String>) -> PasswordRequest {
+    PasswordRequest { password, current }
 }
 
 /// The answer to a request about the caller's own login or password.

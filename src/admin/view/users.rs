@@ -123,12 +123,9 @@ pub struct UserChanges {
     pub users: Vec<UserChange>,
 }
 
-impl UserChanges {
-    /// Creates a request from all its fields, for the command.
-    #[doc(hidden)]
-    pub fn new(users: Vec<UserChange>) -> UserChanges {
-        UserChanges { users }
-    }
+/// Creates a request from all its fields, for the command.
+pub fn user_changes(users: Vec<UserChange>) -> UserChanges {
+    UserChanges { users }
 }
 
 /// The answer to `PATCH /api/v1/users`.

@@ -123,7 +123,6 @@ impl Default for RateLimits {
 
 /// Returns whether a message of this many bytes could not cross a link, and would block all that follows it there. No packet
 /// makes such a message, whatever `max_packet_size` is, so only imports and stored data have to be checked.
-#[doc(hidden)]
 pub fn is_too_large_for_links(bytes: usize) -> bool {
     // A frame also has the message's recipients, and a packet ends 1 MiB below the frame.
     bytes > crate::cluster::wire::frame::MAX_BODY_LEN - (3 << 18)

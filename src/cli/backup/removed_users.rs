@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rumormq::admin::view::{AccessBackup, UserChange, UserChanges, UserDetailsPage};
+use rumormq::admin::view::{AccessBackup, UserChange, UserDetailsPage, user_changes};
 use rumormq::broker::UserEdit;
 
 use crate::cli::client::{ApiClient, NodeApiEndpoint, serialize_api_response};
@@ -61,7 +61,7 @@ impl BackedUpUsers {
                 print(&format!("{shown} exists, and is not changed"))?;
                 continue;
             }
-            let changes = UserChanges::new(vec![UserChange::default().with(|it| {
+            let changes = user_changes(vec![UserChange::default().with(|it| {
                 (it.name, it.verifiers) = (name, verifiers);
                 (it.roles, it.disabled, it.max_connections) = (roles, disabled, max_connections);
             })]);

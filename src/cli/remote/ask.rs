@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use clap::Args;
-use rumormq::admin::view::NodeOverview;
 use rumormq::admin::view::SitesView;
+use rumormq::admin::view::address_adds_to_name;
 use rumormq::admin::view::{ClusterState, ConvergenceView, Finding, OverviewView};
 use rumormq::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
 
@@ -222,8 +222,7 @@ fn summary(
 
 /// Returns a table with the addresses of the nodes whose names do not have them, or nothing.
 fn address_table(nodes: impl Iterator<Item = (String, String)>, width: Option<usize>) -> String {
-    let mut rows =
-        nodes.filter(|(name, address)| NodeOverview::address_adds_to_name(name, address)).peekable();
+    let mut rows = nodes.filter(|(name, address)| address_adds_to_name(name, address)).peekable();
     if rows.peek().is_none() {
         return String::new();
     }

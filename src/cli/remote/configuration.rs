@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use clap::Args;
 use rumormq::admin::view::{
-    AppliedView, ApplyRequest, ComparedRevisionView, ConfigView, Missing, RevisionView,
+    AppliedView, ComparedRevisionView, ConfigView, Missing, RevisionView, apply_request,
 };
 use rumormq::config::CommonConfig;
 use rumormq_machine::clock;
@@ -71,7 +71,7 @@ impl ApplyConfigArgs {
             return Err(CommandFailure::Usage(mistakes.join("\n")));
         }
         self.flags.change(CONFIG_API_PATH, |by, dry_run, base| {
-            serialize_api_response(&ApplyRequest::new(text.clone(), self.merge, by, dry_run, base))
+            serialize_api_response(&apply_request(text.clone(), self.merge, by, dry_run, base))
         })
     }
 }

@@ -5,7 +5,7 @@ use std::io::{self, BufWriter, Write};
 
 use clap::Args;
 use rumormq::admin::MAX_LIMIT;
-use rumormq::admin::view::{GapView, PurgedHistoryView};
+use rumormq::admin::view::{GapView, PurgedHistoryView, joined_gaps};
 use rumormq::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
 
 use super::ask::{print, print_to_stderr};
@@ -72,7 +72,7 @@ impl HistoryArgs {
             ));
         }
         let is_any_lost = gaps.iter().any(|gap| gap.lost);
-        for GapView { after_us, until_us, lost, possible, .. } in GapView::joined(gaps) {
+        for GapView { after_us, until_us, lost, possible, .. } in joined_gaps(gaps) {
             let cause = if lost {
                 "are lost"
             } else if possible {

@@ -59,7 +59,7 @@ impl LeaveArgs {
             for event in
                 body.and_then(|body| parse_api_response::<EventsView>(&body)).unwrap_or_default().events
             {
-                if event.text.starts_with(LeaveRequest::UNMET) {
+                if event.text.starts_with(rumormq::admin::view::UNMET_LEAVE_EVENT) {
                     let advice = "keep its data directory, and see its log";
                     return Err(CommandFailure::Answer(format!("{node} {}: {advice}", event.text)));
                 }

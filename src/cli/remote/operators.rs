@@ -3,8 +3,8 @@
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 use rumormq::admin::view::{
-    AddedOperatorView, Confirmed, LoginView, OperatorRequest, OperatorsView, PasswordRequest,
-    RemovedOperatorView, Role,
+    AddedOperatorView, Confirmed, LoginView, OperatorsView, RemovedOperatorView, Role, operator_request,
+    password_request,
 };
 use rumormq_access::team;
 use rumormq_machine::clock;
@@ -74,7 +74,7 @@ impl OperatorsArgs {
             }
             OperatorsSubcommand::List(client) => list(&client),
             OperatorsSubcommand::Password(client) => {
-                let request = PasswordRequest::new(ask_password()?.to_string(), None);
+                let request = password_request(ask_password()?.to_string(), None);
                 let body = client.target.post("/api/v1/password", &serialize_api_response(&request)?)?;
                 client.report(&body, |it: LoginView| format!("{} has the new password", it.name))
             }
@@ -92,8 +92,7 @@ impl AddOperatorArgs {
                 .map_err(|why| CommandFailure::Usage(why.to_owned()))?;
             Ok::<_, CommandFailure>(verifiers_of(&password, false)?.remove(0))
         };
-        let request =
-            OperatorRequest::new(name, role, payloads, None, password.then(hash).transpose()?, replace);
+        let request = operator_request(name, role, payloads, None, password.then(hash).transpose()?, replace);
         let body = client.target.post(OPERATORS_API_PATH, &serialize_api_response(&request)?)?;
         if client.json {
             return print(&body);

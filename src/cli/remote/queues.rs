@@ -3,7 +3,7 @@
 use bytesize::ByteSize;
 use clap::Args;
 use rumormq::admin::view::{
-    PurgedQueueView, QueueActedView, QueueAction, QueueRequest, QueueStateView, QueueStatesView,
+    PurgedQueueView, QueueActedView, QueueAction, QueueStateView, QueueStatesView, queue_request,
 };
 
 use super::ask::{print, print_to_stderr};
@@ -67,7 +67,7 @@ impl QueuesArgs {
 
     fn act(&self, name: &str, action: QueueAction) -> Result<(), CommandFailure> {
         let path = format!("{QUEUES_API_PATH}/{}", percent_encoded(name));
-        let body = self.client.target.post(&path, &serialize_api_response(&QueueRequest::new(action))?)?;
+        let body = self.client.target.post(&path, &serialize_api_response(&queue_request(action))?)?;
         if self.client.json {
             return print(&body);
         }

@@ -1,7 +1,7 @@
 //! `rumormq revisions` and `rumormq rollback`: list, compare and restore the earlier texts of the cluster's configuration.
 
 use clap::Args;
-use rumormq::admin::view::{ComparedRevisionView, RevisionsView, RollbackRequest};
+use rumormq::admin::view::{ComparedRevisionView, RevisionsView, rollback_request};
 
 use super::ask::{print, print_to_stderr};
 use super::configuration::{ConfigChangeFlags, author_of, print_difference};
@@ -73,7 +73,7 @@ impl RevisionsArgs {
 impl RollbackArgs {
     pub(in crate::cli) fn execute(self) -> Result<(), CommandFailure> {
         self.flags.change("/api/v1/config/rollback", |by, dry_run, base| {
-            serialize_api_response(&RollbackRequest::new(self.revision.clone(), by, dry_run, base))
+            serialize_api_response(&rollback_request(self.revision.clone(), by, dry_run, base))
         })
     }
 }

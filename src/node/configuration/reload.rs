@@ -16,15 +16,23 @@ use crate::node::listeners::{ReadTls, TlsByListener};
 use crate::node::tls_files::TlsFilesInUse;
 use crate::node::{Node, ReloadError, StartError, keys, preflight};
 
+#[doc(hidden)]
 impl Node {
     /// Returns the requests of `POST /api/v1/reload`, which the node refuses until this is called.
-    #[doc(hidden)]
     pub fn reload_requests(&self) -> mpsc::Receiver<oneshot::Sender<ReloadAnswer>> {
         let (sender, requests) = mpsc::channel(1);
         *self.view.reloads.lock() = Some(sender);
         requests
     }
 
+    /// Like [`Node::reload`], but a listener, link, bridge or sink whose files cannot be used keeps its former ones, and holds up
+    /// no revocation and no other renewal. Returns these faults, too.
+    pub async fn renew(&self, config: &Config) -> Result<(Vec<Change>, Vec<StartError>), ReloadError> {
+        self.apply(config, true).await
+    }
+}
+
+impl Node {
     /// Applies all settings of a configuration that may change on a running node: certificates, cookies, users and
     /// rules, limits, sinks with their rules, and the tokens of the HTTP API. Files are read again even if their names are the same. Returns
     /// all differences from the previous configuration, including those that need a restart. Values of the cluster's
@@ -34,13 +42,6 @@ impl Node {
     /// If the node would not run with the new settings. Then nothing has changed.
     pub async fn reload(&self, config: &Config) -> Result<Vec<Change>, ReloadError> {
         Ok(self.apply(config, false).await?.0)
-    }
-
-    /// Like [`Node::reload`], but a listener, link, bridge or sink whose files cannot be used keeps its former ones, and holds up
-    /// no revocation and no other renewal. Returns these faults, too.
-    #[doc(hidden)]
-    pub async fn renew(&self, config: &Config) -> Result<(Vec<Change>, Vec<StartError>), ReloadError> {
-        self.apply(config, true).await
     }
 
     async fn apply(

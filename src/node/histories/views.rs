@@ -16,7 +16,7 @@ use rumormq_storage::history::{RECORDS_LOST_MARKER, RECORDS_POSSIBLY_LOST_MARKER
 
 use super::HistoryReadService;
 use super::pull::HistoryPull;
-use crate::admin::view::GapView;
+use crate::admin::view::{GapView, joined_gaps};
 use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
@@ -142,7 +142,7 @@ impl HistoryReadService {
             through = if later.merge.is_exhausted() { through } else { search.through };
         }
         let next = reached.map(|reached| next_page(&format!("{reached}-{through}")));
-        RecordsPage { messages, next, gaps: GapView::joined(gaps), missing: pull.missing().collect() }
+        RecordsPage { messages, next, gaps: joined_gaps(gaps), missing: pull.missing().collect() }
     }
 
     /// Returns the newest record of each topic, as far back as a page and its time allow.
@@ -245,7 +245,7 @@ impl HistoryReadService {
             newest.len() < count || newest.front().is_some_and(|first| first.at_us < gap.until_us)
         });
         Ok(RecordsPage {
-            gaps: GapView::joined(gaps),
+            gaps: joined_gaps(gaps),
             messages: newest.into(),
             next: None,
             missing: missing.into_values().collect(),

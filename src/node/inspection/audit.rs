@@ -9,7 +9,6 @@ use rumormq_machine::clock;
 use crate::broker::ClusterTables;
 
 /// The target of the entries in the node's log. The log's own limits do not apply to it.
-#[doc(hidden)]
 pub const AUDIT_LOG_TARGET: &str = "rumormq::audit";
 
 /// The writer of one node's entries.

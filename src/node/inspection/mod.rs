@@ -14,7 +14,6 @@ mod users;
 use std::sync::Arc;
 use std::time::Duration;
 
-#[doc(hidden)]
 pub use self::audit::AUDIT_LOG_TARGET;
 pub(super) use self::audit::AuditWriter;
 use self::history::TrafficSampleHistory;

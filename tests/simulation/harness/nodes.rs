@@ -162,7 +162,9 @@ impl Nodes {
     /// Returns whether the last process of a node has stopped instead of leaving.
     pub fn has_stopped(&self, node: HostId) -> bool {
         let view = self.members[&node].view.lock();
-        view.iter().flat_map(|view| view.events(0)).any(|event| event.text.starts_with(LeaveRequest::UNMET))
+        view.iter()
+            .flat_map(|view| view.events(0))
+            .any(|event| event.text.starts_with(rumormq::admin::view::UNMET_LEAVE_EVENT))
     }
 
     /// Notes that a node has left.

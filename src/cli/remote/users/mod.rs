@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use rumormq::admin::view::{
-    ChangedUsersView, Confirmed, RemovedUserView, UserChange, UserChanges, UserDetailsPage, UserDetailsView,
+    ChangedUsersView, Confirmed, RemovedUserView, UserChange, UserDetailsPage, UserDetailsView, user_changes,
 };
 use rumormq_access::password::file::{PasswordFile, check_name};
 use rumormq_machine::text_file::{self, TextFileKind};
@@ -200,7 +200,7 @@ fn send_user_changes(client: &ApiClient, users: Vec<UserChange>, state: &str) ->
     let mut unknown_users = Vec::new();
     for batch in users.chunks(USERS_PER_REQUEST_MAX) {
         let answer =
-            client.target.patch(USERS_API_PATH, &serialize_api_response(&UserChanges::new(batch.to_vec()))?);
+            client.target.patch(USERS_API_PATH, &serialize_api_response(&user_changes(batch.to_vec()))?);
         let answer = answer.inspect_err(|_| {
             if done > 0 {
                 print_to_stderr(&format!("rumormq: the first {done} users are {state}"));

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use rumormq_gossip::NodeName;
 
 use super::{HealthFindings, guide, join_names};
-use crate::admin::view::{ClusterState, MemberState, NodeOverview, NodeReport};
+use crate::admin::view::{ClusterState, MemberState, NodeOverview, NodeReport, address_adds_to_name};
 
 impl HealthFindings<'_> {
     /// Finds nodes that are in each other's way. This is the cause of other findings, so it comes first.
@@ -207,7 +207,7 @@ impl HealthFindings<'_> {
 
 /// Returns the name of a node, with its address unless the name has that.
 fn node_name_with_address(node: &NodeOverview) -> String {
-    match node.address.as_ref().filter(|it| NodeOverview::address_adds_to_name(&node.name, it)) {
+    match node.address.as_ref().filter(|it| address_adds_to_name(&node.name, it)) {
         Some(address) => format!("{} ({address})", node.name),
         None => node.name.clone(),
     }
