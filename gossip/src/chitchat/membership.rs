@@ -105,8 +105,86 @@ impl Membership {
         Membership::start_with_links(config, Arc::new(NoLinks)).await
     }
 
+    /// Begins to send and receive, if the configuration is [silent](MembershipConfig::silent).
+    pub fn speak(&self) {
+        self.voice.send_replace(GossipParticipation::Speaks);
+    }
+
+    /// Like [`speak`](Membership::speak), but only when a datagram has arrived. So a node that is alone has no periodic
+    /// work.
+    pub fn listen(&self) {
+        self.voice.send_if_modified(|voice| {
+            let is_silent = *voice == GossipParticipation::Silent;
+            if is_silent {
+                *voice = GossipParticipation::Listens;
+            }
+            is_silent
+        });
+    }
+
+    /// Publishes the value of a key at once. Of several values in quick succession, members may see only the last one.
+    pub fn publish(&self, key: &str, value: String) -> Result<(), PublishError> {
+        let len = key.len() + value.len();
+        if len > MEMBER_KEY_VALUE_LEN_MAX {
+            return Err(PublishError::TooLong(len));
+        }
+        let mut keys = self.shared.keys();
+        if keys.len() >= PUBLISHED_MEMBER_KEYS_MAX && !keys.contains_key(key) {
+            return Err(PublishError::TooMany);
+        }
+        if keys.get(key) != Some(&value) {
+            keys.insert(key.to_owned(), value);
+            self.shared.keys_changed.store(true, Ordering::Release);
+            self.shared.wake.notify_one();
+        }
+        Ok(())
+    }
+
+    /// Replaces the addresses to contact besides the members, each as `HOST:PORT`; see [`MembershipConfig::seeds`].
+    pub fn set_seeds(&self, seeds: Vec<String>) {
+        self.shared.seeds.send_if_modified(|present| {
+            let changed = *present != seeds;
+            *present = seeds;
+            changed
+        });
+    }
+
+    /// Seals with the first of these keys from now on, and accepts these keys and no others. They must belong to the
+    /// same cluster. A membership without keys gets keys only by a restart.
+    pub fn replace_keys(&self, keys: &ClusterKeys) {
+        self.shared.codec().replace_keys(keys);
+    }
+
+    /// Says that a start, which may be this node's, needs the keys of its node's earlier starts no longer. They leave the
+    /// membership within seconds, and not only after `forget_after`.
+    pub fn forget_starts_before(&self, start: &IncarnationId) {
+        self.shared.recovered().insert(start.clone());
+        self.shared.wake.notify_one();
+    }
+
+    /// Returns the counters.
+    pub fn counters(&self) -> &GossipCounters {
+        &self.shared.counters
+    }
+
+    /// Returns the last period in which messages came directly from this address. The node there can reach this one,
+    /// and can perhaps be reached.
+    pub fn heard(&self, from: SocketAddr) -> Option<Spell> {
+        self.shared.heard.spell(from)
+    }
+
+    /// Tells the members the last published keys, for two gossip intervals, and ends.
+    pub async fn stop(mut self) {
+        self.stop.send_replace(true);
+        // An error means that the driver has ended already.
+        let _ = self.stopped.wait_for(|stopped| *stopped).await;
+    }
+}
+
+/// For applications with [`ApplicationLinks`].
+#[doc(hidden)]
+impl Membership {
     /// Like [`Membership::start`], for an application that has its own connections between nodes.
-    #[doc(hidden)]
     pub async fn start_with_links(
         config: MembershipConfig,
         links: Arc<dyn ApplicationLinks>,
@@ -154,89 +232,6 @@ impl Membership {
         Ok((Membership { shared, messages, voice, stop, stopped }, observed))
     }
 
-    /// Begins to send and receive, if the configuration is [silent](MembershipConfig::silent).
-    pub fn speak(&self) {
-        self.voice.send_replace(GossipParticipation::Speaks);
-    }
-
-    /// Like [`speak`](Membership::speak), but only when a datagram has arrived. So a node that is alone has no periodic
-    /// work.
-    pub fn listen(&self) {
-        self.voice.send_if_modified(|voice| {
-            let is_silent = *voice == GossipParticipation::Silent;
-            if is_silent {
-                *voice = GossipParticipation::Listens;
-            }
-            is_silent
-        });
-    }
-
-    /// Publishes the value of a key at once. Of several values in quick succession, members may see only the last one.
-    pub fn publish(&self, key: &str, value: String) -> Result<(), PublishError> {
-        let len = key.len() + value.len();
-        if len > MEMBER_KEY_VALUE_LEN_MAX {
-            return Err(PublishError::TooLong(len));
-        }
-        let mut keys = self.shared.keys();
-        if keys.len() >= PUBLISHED_MEMBER_KEYS_MAX && !keys.contains_key(key) {
-            return Err(PublishError::TooMany);
-        }
-        if keys.get(key) != Some(&value) {
-            keys.insert(key.to_owned(), value);
-            self.shared.keys_changed.store(true, Ordering::Release);
-            self.shared.wake.notify_one();
-        }
-        Ok(())
-    }
-
-    /// Does nothing.
-    #[deprecated(since = "0.1.4", note = "probes find the neighbours by themselves")]
-    pub fn set_neighbours(&self, _neighbours: Vec<SocketAddr>) {}
-
-    /// Replaces the addresses to contact besides the members, each as `HOST:PORT`; see [`MembershipConfig::seeds`].
-    pub fn set_seeds(&self, seeds: Vec<String>) {
-        self.shared.seeds.send_if_modified(|present| {
-            let changed = *present != seeds;
-            *present = seeds;
-            changed
-        });
-    }
-
-    /// Seals with the first of these keys from now on, and accepts these keys and no others. They must belong to the
-    /// same cluster. A membership without keys gets keys only by a restart.
-    pub fn replace_keys(&self, keys: &ClusterKeys) {
-        self.shared.codec().replace_keys(keys);
-    }
-
-    /// Says that a start, which may be this node's, needs the keys of its node's earlier starts no longer. They leave the
-    /// membership within seconds, and not only after `forget_after`.
-    pub fn forget_starts_before(&self, start: &IncarnationId) {
-        self.shared.recovered().insert(start.clone());
-        self.shared.wake.notify_one();
-    }
-
-    /// Returns the counters.
-    pub fn counters(&self) -> &GossipCounters {
-        &self.shared.counters
-    }
-
-    /// Returns the last period in which messages came directly from this address. The node there can reach this one,
-    /// and can perhaps be reached.
-    pub fn heard(&self, from: SocketAddr) -> Option<Spell> {
-        self.shared.heard.spell(from)
-    }
-
-    /// Tells the members the last published keys, for two gossip intervals, and ends.
-    pub async fn stop(mut self) {
-        self.stop.send_replace(true);
-        // An error means that the driver has ended already.
-        let _ = self.stopped.wait_for(|stopped| *stopped).await;
-    }
-}
-
-/// For applications with [`ApplicationLinks`].
-#[doc(hidden)]
-impl Membership {
     /// Handles a change of [`ApplicationLinks::ways`].
     pub fn handle_ways(&self) {
         self.shared.ways_changed.store(true, Ordering::Release);
