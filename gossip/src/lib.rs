@@ -144,7 +144,6 @@ mod element;
 mod entry;
 mod event;
 #[cfg(any(test, fuzzing))]
-#[doc(hidden)]
 pub mod fuzz;
 mod hash;
 mod head;
@@ -186,6 +185,3 @@ pub use registers::{Orphans, Winner};
 pub use set::{Diverged, Gap, ReplicatedSet};
 pub use shared_set::{ElementTooLong, JoinError, SharedSet, SharedSetConfig};
 pub use stamp::Stamp;
-
-/// Another name for [`IncarnationId`], from the CRDT literature.
-pub type ReplicaId = IncarnationId;
