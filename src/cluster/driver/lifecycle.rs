@@ -23,7 +23,7 @@ const STOP_PEER_SYNC_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Cluster {
     /// Returns the cluster as the network sees it.
-    pub(super) fn as_local_node(self: &Arc<Self>) -> Arc<dyn LocalNode> {
+    pub(super) fn local_node(self: &Arc<Self>) -> Arc<dyn LocalNode> {
         self.clone()
     }
 
@@ -37,7 +37,7 @@ impl Cluster {
         );
         let earlier = self.context.host.restored_batches().into_iter().map(|(start, _)| start);
         self.readers.note_known(had.into_keys().chain(earlier));
-        self.as_local_node().start_transport(endpoint).await?;
+        self.local_node().start_transport(endpoint).await?;
         self.transport.spawn(self.clone().run_clock_sync());
         self.transport.spawn(tick::run(self.clone()));
         let replicas = self.replicas.clone();
@@ -79,7 +79,7 @@ impl Cluster {
 
     /// Waits briefly, so that this node's WAN links can carry its last changes to the replicated sets.
     pub async fn flush_wan_links(self: &Arc<Self>) {
-        self.as_local_node().review_sites(clock::now());
+        self.local_node().review_sites(clock::now());
         if self.context.sites.has_wan_links() {
             let has_work = || self.sets.node().lines_with_work(clock::now()).next().is_some();
             wait_while(clock::now() + STOP_PEER_SYNC_TIMEOUT, has_work).await;

@@ -182,7 +182,7 @@ impl TickDriver {
     fn handle_timeout(&mut self, part: PeriodicJob, now: Instant) {
         let Cluster { context, transport, sets, replicas, heirs, readers, handovers, .. } = &*self.cluster;
         match part {
-            PeriodicJob::Sites => self.cluster.as_local_node().review_sites(now),
+            PeriodicJob::Sites => self.cluster.local_node().review_sites(now),
             PeriodicJob::Life => replicas.review_lifecycle(now),
             PeriodicJob::Members => self.cluster.review_members(now),
             PeriodicJob::Streams => self.cluster.tick_forward_streams(now),
