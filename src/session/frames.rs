@@ -17,7 +17,7 @@ use rumormq_mqtt::topic::Topic;
 use smallvec::SmallVec;
 
 use super::LatestOnly;
-use super::outbound_alias::{self, TopicAliasUse};
+use super::alias::outbound::{self, TopicAliasUse};
 use super::outbox::{Outbox, recycle_buffer, spare_buffer};
 
 /// Size of a line of the processor's cache, in bytes.
@@ -162,7 +162,7 @@ impl<'a> PublishFrames<'a> {
 
     /// Returns the hash of the topic for topic aliases. It is computed once.
     pub(super) fn topic_hash(&mut self) -> u64 {
-        *self.topic_hash.get_or_insert_with(|| outbound_alias::hash(self.application.topic))
+        *self.topic_hash.get_or_insert_with(|| outbound::hash(self.application.topic))
     }
 
     /// Returns the owned copy of the message. It is created once.

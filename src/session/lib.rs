@@ -20,7 +20,6 @@ pub mod fuzz;
 pub mod image;
 pub mod limits;
 mod merge;
-mod outbound_alias;
 pub mod outbox;
 mod overlap;
 mod packed;
@@ -47,9 +46,9 @@ use std::time::Instant;
 use hashbrown::HashSet;
 
 use ack_ring::{AckRing, AckSlot, OwedAck};
+use alias::outbound::{OutboundAliases, TopicAliasUse};
 use frames::{PublishFrames, SubscriberCopyOptions, UnsendablePacket, append_queued};
 pub use limits::SessionLimits;
-use outbound_alias::{OutboundAliases, TopicAliasUse};
 use outbox::Outbox;
 pub use overlap::SubscriptionCopy;
 pub use packed::{PackedSessionProgress, PackedSessionQueue};
@@ -805,7 +804,7 @@ impl Session {
                 let append = |naming| {
                     append_queued(queued, &SubscriberCopyOptions { naming, ..copy }, now, &mut self.outbox)
                 };
-                aliases.append(topic, outbound_alias::hash(topic), append)
+                aliases.append(topic, alias::outbound::hash(topic), append)
             }
         };
         self.has_sent_exactly_once |= queued.qos == QoS::ExactlyOnce;

@@ -1,4 +1,6 @@
-//! Topic aliases that a client has set on its connection (3.3.2.3.4).
+//! Topic aliases that a client has set on its connection (3.3.2.3.4). `outbound` has those that the broker sets.
+
+pub(crate) mod outbound;
 
 use std::num::NonZeroU16;
 
