@@ -11,9 +11,8 @@
 //! For example, a replica gives a frame for its keeper to [`NetworkContext`], which queues it for the keeper's path. `hop`
 //! sorts it into a class by its kind, `window` gives that class its turn, and `link` encrypts it.
 //!
-//! Invariant: links, gauges, queues, the dialer and QUIC are private, and only the size and the waits of the send window
-//! can be read. Streams, replicas and handovers get a
-//! [`PathDelay`](rumormq_stream::PathDelay), which says how long to wait and how much to queue.
+//! Invariant: links, gauges, queues, the dialer and QUIC are private, and only the owner of the [`Network`] sees the send window.
+//! Streams, replicas and handovers get a [`PathDelay`](rumormq_stream::PathDelay), which says how long to wait and how much to queue.
 //!
 //! A module uses only those below it in this table, and a test checks that.
 //!
@@ -78,7 +77,6 @@ pub mod setup {
     pub use crate::addresses::{MDNS_SEED, NetworkRanks, OwnAddressSettings, listening_at};
     pub use crate::config::NetworkConfig;
     pub use crate::connections::ClusterSockets;
-
     pub use crate::link::{AdvertisedAddresses, LinkTls, LinkTlsError, LinkTlsFiles};
     pub use crate::link_state::TransportChoice;
     pub use crate::sites::{DEFAULT_SITE, SiteConfig, SiteHandshakeSettings, SiteName, WaitFor};
@@ -124,5 +122,10 @@ impl Network {
         let context = transport.context.clone();
         let paths = paths::PeerPaths::new(context.clone(), transport.clone());
         Network { context, transport, paths, site_review: Default::default() }
+    }
+
+    /// Returns the limit on unanswered bytes to the slow peers of this site.
+    pub fn send_window(&self) -> &window::SharedSendWindow {
+        &self.context.window
     }
 }

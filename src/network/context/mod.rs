@@ -35,7 +35,7 @@ pub struct NetworkContext {
     /// The other nodes, by name.
     pub peers: Peers,
     /// The limit on unanswered bytes to the slow peers of this site.
-    pub window: Arc<SharedSendWindow>,
+    pub(crate) window: Arc<SharedSendWindow>,
     pub(crate) loss_probes: LossProbeBudget,
     /// Changes of the topology: a member's state or announced keys, a link or a WAN link, a path, whether a link
     /// answers, this node's addresses, and its readiness.

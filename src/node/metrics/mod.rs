@@ -54,7 +54,7 @@ pub(super) fn render_prometheus_metrics(
     page.member_reach(&cluster.context, &convergence, &paths);
     page.mesh(&links(cluster), &paths);
     page.bottleneck(cluster.context.bottleneck(now).is_some());
-    page.send_window(&cluster.context.window);
+    page.send_window(cluster.network.send_window());
     cluster.context.count_wire_bytes();
     page.forwards(cluster, now);
     page.sites(cluster, &snapshot);

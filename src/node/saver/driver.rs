@@ -238,7 +238,7 @@ impl PersistenceDriver {
         self.keeper_round_trip = delay.round_trip;
         if let Some(replica) = &mut self.saver.replica {
             // A network that was full lately may be a fast one. The send window shows what it carries.
-            replica.burst_bytes = delay.burst_bytes().max(self.cluster.context.window.size());
+            replica.burst_bytes = delay.burst_bytes().max(self.cluster.network.send_window().size());
             replica.is_slow =
                 delay.may_have_low_bandwidth() || replica.is_slow && !replica.state().is_complete();
         }
