@@ -158,6 +158,11 @@ pub async fn resolve(host: &str) -> io::Result<Vec<SocketAddr>> {
     }
 }
 
+/// Returns an address as its sender knows it. A socket that is bound to `[::]` has IPv4 addresses in their mapped form.
+pub fn unmap_ipv4_address(address: SocketAddr) -> SocketAddr {
+    SocketAddr::new(address.ip().to_canonical(), address.port())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::diagnostics::describe_tcp_socket;
+use super::unmap_ipv4_address;
 use super::{SocketReader, SocketStream};
 use crate::spawn_blocking;
 
@@ -37,7 +38,7 @@ impl SocketStream {
     pub async fn peer_is_own_account_or_root(&self) -> bool {
         let SocketReader::System(reader) = &self.reader else { return false };
         let (Ok(own), Ok(peer)) = (reader.local_addr(), reader.peer_addr()) else { return false };
-        if !canonical(own).ip().is_loopback() || !canonical(peer).ip().is_loopback() {
+        if !unmap_ipv4_address(own).ip().is_loopback() || !unmap_ipv4_address(peer).ip().is_loopback() {
             return false;
         }
         let socket = match HAS_SOCK_DIAG.load(Relaxed) {
@@ -54,7 +55,7 @@ impl OpenTcpSocket {
     /// Returns the socket that connects `local` to `remote`. The caller has the other end. On a system without `sock_diag`
     /// this reads the tables of all sockets, which takes long if there are many.
     pub fn find(local: SocketAddr, remote: SocketAddr) -> Option<OpenTcpSocket> {
-        let (local, remote) = (canonical(local), canonical(remote));
+        let (local, remote) = (unmap_ipv4_address(local), unmap_ipv4_address(remote));
         if !HAS_SOCK_DIAG.load(Relaxed) && describe_tcp_socket(remote, local).is_some() {
             HAS_SOCK_DIAG.store(true, Relaxed);
         }
@@ -100,11 +101,6 @@ fn unmapped_uid(map: &str, overflow: &str) -> Option<u32> {
     (!maps_all).then(|| overflow.trim().parse().unwrap_or(65534))
 }
 
-/// Returns an address of IPv4 as such, also if a socket of IPv6 has it.
-fn canonical(address: SocketAddr) -> SocketAddr {
-    SocketAddr::new(address.ip().to_canonical(), address.port())
-}
-
 /// Reads an address of a table in `/proc`. Each four bytes of its IP address are a number in the machine's byte order.
 fn parse_proc_address(text: &str) -> Option<SocketAddr> {
     let (ip, port) = text.split_once(':')?;
@@ -115,7 +111,7 @@ fn parse_proc_address(text: &str) -> Option<SocketAddr> {
     let ip = <[u8; 4]>::try_from(&bytes[..])
         .map(IpAddr::from)
         .or(<[u8; 16]>::try_from(&bytes[..]).map(IpAddr::from));
-    Some(canonical(SocketAddr::new(ip.ok()?, u16::from_str_radix(port, 16).ok()?)))
+    Some(unmap_ipv4_address(SocketAddr::new(ip.ok()?, u16::from_str_radix(port, 16).ok()?)))
 }
 
 #[cfg(test)]
@@ -139,7 +135,7 @@ mod tests {
             let (local, remote) = (peer.local_addr().unwrap(), peer.peer_addr().unwrap());
             let socket = OpenTcpSocket::find(local, remote).expect(dialled);
             assert_eq!(
-                OpenTcpSocket::from_proc(canonical(local), canonical(remote)),
+                OpenTcpSocket::from_proc(unmap_ipv4_address(local), unmap_ipv4_address(remote)),
                 Some(socket),
                 "{dialled}"
             );

@@ -59,7 +59,7 @@ impl GossipAddressRedirects {
     fn destinations(&self, to: SocketAddr) -> Vec<SocketAddr> {
         match to {
             SocketAddr::V6(marked) if marked.flowinfo() == REPLY_ADDRESS_FLOW_LABEL => {
-                vec![SocketAddr::new(to.ip().to_canonical(), to.port())]
+                vec![rumormq_machine::socket::unmap_ipv4_address(to)]
             }
             _ => self.0.lock().get(&to).cloned().unwrap_or_else(|| vec![to]),
         }

@@ -144,7 +144,7 @@ impl QuicEndpoint {
                 incoming => drop(incoming.retry()),
             }
         };
-        let address = port::unmap_ipv4_address(incoming.remote_address());
+        let address = rumormq_machine::socket::unmap_ipv4_address(incoming.remote_address());
         let expected = self.port.expect(address);
         let (mut server, delay) = (self.server.clone()?, delay(address));
         server.transport_config(settings::transport(delay));

@@ -17,6 +17,7 @@ use quinn::udp::{RecvMeta, Transmit};
 use quinn::{AsyncUdpSocket, UdpPoller};
 use rumormq_gossip::chitchat::Datagrams;
 use rumormq_machine::clock;
+use rumormq_machine::socket::unmap_ipv4_address;
 use rumormq_machine::socket::{DatagramSocket, frame_header_bytes};
 use tokio::sync::Notify;
 
@@ -177,11 +178,6 @@ fn retain_datagrams(buffer: &mut [u8], stride: usize, mut stays: impl FnMut(&[u8
         }
     }
     kept
-}
-
-/// Returns an address as its sender knows it. A socket that is bound to `[::]` has IPv4 addresses in their mapped form.
-pub(super) fn unmap_ipv4_address(address: SocketAddr) -> SocketAddr {
-    SocketAddr::new(address.ip().to_canonical(), address.port())
 }
 
 impl AsyncUdpSocket for QuicAndGossipSocket {
