@@ -86,8 +86,7 @@ pub mod cli;
 #[doc(hidden)]
 pub mod cluster;
 pub mod config;
-#[doc(hidden)]
-pub mod edge;
+mod edge;
 #[doc(hidden)]
 pub mod emulation;
 #[cfg(any(test, fuzzing))]

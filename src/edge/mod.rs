@@ -29,7 +29,7 @@ mod uplink;
 use serde::{Deserialize, Serialize};
 
 pub use service::{apply_grants, end_revoked_edge_sessions, last_report, serve_edge_links};
-pub use token::{EdgeToken, HubAddress};
+pub use token::EdgeToken;
 pub use uplink::{UPLINK_KEEP_ALIVE, Uplink};
 
 /// A message between the two ends. A later version appends kinds and fields, which this one ignores.

@@ -174,7 +174,7 @@ impl ForwardStreams {
         self.inherit_paged_out_range(&ForwardStreamId { origin: origin.clone(), to }, run, false);
     }
 
-    /// Restores a forward of this node's last incarnation, which was `origin`. Release a0e3e2a has stored no origin,
+    /// Restores a forward of this node's last incarnation, which was `origin`. State format 1 has no origin,
     /// and its forwards become publishes of this incarnation. Call this for the oldest forward first.
     pub fn restore_forward(
         &self,
