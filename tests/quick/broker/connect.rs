@@ -362,8 +362,9 @@ fn a_full_broker_closes_without_connack() {
     first.disconnects();
     let is_accepted = || {
         let mut client = node.start_connect(connect("b"));
-        let answer = client.frame().expect("CONNACK");
-        matches!(answer.packet(), Packet::ConnAck(connack) if connack.reason == ReasonCode::Success)
+        client.frame().is_some_and(
+            |it| matches!(it.packet(), Packet::ConnAck(connack) if connack.reason == ReasonCode::Success),
+        )
     };
     node.awaits("a place", is_accepted);
 }
