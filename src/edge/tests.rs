@@ -6,7 +6,8 @@ use rumormq_access::lane::EdgePriorityLane;
 use rumormq_mqtt::topic::TopicFilter;
 
 use super::mirror::{EdgeRetainedMirror, RetainedMirrorOutput};
-use super::{EdgeControlMessage, EdgeToken, HubAddress};
+use super::token::HubAddress;
+use super::{EdgeControlMessage, EdgeToken};
 
 type Values = BTreeMap<String, String>;
 
