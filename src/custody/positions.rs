@@ -163,7 +163,7 @@ impl SessionCatchUpPositions {
         }
     }
 
-    /// Buffers a message that the session skips while it reads older ones. Call [`SessionCatchUpPositions::keep_skipped_at_origin`] next.
+    /// Buffers a message that the session skips while it reads older ones. Call [`SessionCatchUpPositions::note_passed`] next.
     pub fn remember(&mut self, publish: PublishId, message: QueuedMessage) {
         let recent = self.recent.entry(publish.origin).or_default();
         recent.bytes += message.size();

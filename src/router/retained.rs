@@ -105,7 +105,7 @@ impl<M> RetainedTrie<M> {
         self.tree[place.node].message.as_ref().filter(|_| self.is_slot_valid(place))
     }
 
-    /// Like [`at`](Retained::at), for changing the message.
+    /// Like [`at`](RetainedTrie::at), for changing the message.
     pub fn at_mut(&mut self, place: RetainedSlot) -> Option<&mut M> {
         if self.is_slot_valid(place) { self.tree[place.node].message.as_mut() } else { None }
     }

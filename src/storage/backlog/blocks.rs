@@ -376,7 +376,7 @@ impl BlockStore {
         self.wanted.notify_one();
     }
 
-    /// Takes the next block to fetch. Unless it arrives, pass it to [`BlockStore::postpone_fetch`] or [`BlockStore::give_up`].
+    /// Takes the next block to fetch. Unless it arrives, pass it to [`BlockStore::postpone_fetch`] or [`BlockStore::note_no_peer_has_block`].
     pub fn next_missing(&self) -> Option<u64> {
         let mut table = self.table.lock();
         while let Some(name) = table.missing.pop_front() {
