@@ -27,7 +27,7 @@ macro_rules! excuses {
 }
 
 excuses! {
-    ReportedByName: [4, 9], "reference/delivery", "is delivered, or its loss is [reported]";
+    ReportedByName: [4, 8], "reference/delivery", "is delivered, or its loss is [reported]";
     ReportedWithNode: [24, 15], "reference/delivery", "No second machine is lost before the new replica is complete.";
     ReportedUnjoined: [4, 4], "reference/delivery", "A new or wiped node reaches a member before clients publish.";
     SessionEnded: [53, 39], "reference/delivery", "the session is not persistent and its connection ends";
@@ -36,7 +36,7 @@ excuses! {
     Evicted: [69, 64], "reference/histories", "Records are deleted early when";
     OlderReplica: [74, 46], "reference/delivery", "It finds an older replica, or none.";
     DestroyedReplica: [41, 31], "reference/delivery", "A machine is lost while its keeper crashes or is unreachable.";
-    AllStateLost: [6, 6], "reference/delivery", "They begin a new cluster, and none of them can report that.";
+    AllStateLost: [9, 6], "reference/delivery", "They begin a new cluster, and none of them can report that.";
     OldDirectory: [10, 10], "reference/delivery", "A node starts from an old copy of its data directory.";
     Imported: [9, 6], "reference/operations", "Clients may get messages again that were delivered after the export.";
     Damage: [22, 8], "reference/backlogs", "Wills and messages may then arrive twice";
@@ -52,7 +52,7 @@ excuses! {
     WillInPartition: [22, 16], "concepts/sessions", "The will of a connected client may be published";
     SecondWill: [54, 29], "reference/delivery", "A will may be published twice in these cases";
     NoCorrection: [3, 3], "reference/delivery", "if it could repeat a delivery with QoS 2";
-    UnspreadReport: [36, 14], "reference/backlogs", "A report that has reached no other node";
+    UnspreadReport: [36, 16], "reference/backlogs", "A report that has reached no other node";
 }
 
 /// Judges one outcome, as in `is_unexcused!(tally, Lost, is_bad, { Expired => has_expired() })`. Returns whether it is bad, and

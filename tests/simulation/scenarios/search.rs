@@ -224,8 +224,8 @@ fn long_small_seeds() {
 #[ignore = "slow"]
 fn fixed_small_seeds_have_no_finding() {
     if !run_if_isolated(judge_small) {
-        // These two seeds have known faults, which docs/reference/delivery.md lists.
-        run_seeds((1..=101).filter(|seed| ![69, 86].contains(seed))).assert_widths(0);
+        // Seed 86 has one of the known faults in docs/reference/delivery.md.
+        run_seeds((1..=101).filter(|seed| *seed != 86)).assert_widths(0);
     }
 }
 
