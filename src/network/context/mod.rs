@@ -1,4 +1,4 @@
-//! What all parts of the network share: the settings, the other nodes and the paths to them.
+//! The settings, the other nodes and the paths to them, which all parts of the network share.
 
 mod reach;
 mod routing;
@@ -30,7 +30,7 @@ pub struct NetworkContext {
     pub(crate) config: NetworkConfig,
     /// The roster. Readers get a snapshot, so no other lock is taken under this one.
     roster: Mutex<Arc<Roster>>,
-    /// What the members announce.
+    /// The keys that the members announce.
     pub members: MemberTable,
     /// The other nodes, by name.
     pub peers: Peers,
