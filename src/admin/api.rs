@@ -15,53 +15,34 @@ use super::authorization::{EndpointPolicy, Guard, authorize};
 use super::endpoint::{ApiEndpoint, document};
 use super::handlers::team::{audit, login, operators};
 use super::handlers::{
-    backlogs, backup, bans, clients, leaving, queues, routes, stream, top_topics, trace, users,
+    backlogs, backup, bans, clients, configuration, diagnosis, edges, histories, invitations, leaving,
+    metrics, queues, revisions, routes, sinks, stream, tables, top_topics, topics, trace, users,
 };
-use super::handlers::{
-    configuration, diagnosis, edges, histories, invitations, metrics, revisions, sinks, tables, topics,
-};
-use super::parameters::LimitParameter;
 use super::parameters::{
-    AccessParameters, DiagnosisParameter, HistoryParameters, OverviewParameter, RecordsParameters,
-    RetainedMessagesParameters, RetainedTopicsParameters, SearchParameters,
-};
-use super::parameters::{AuditParameters, CompareParameter};
-use super::parameters::{
-    BanParameters, ClientsParameters, EventsParameters, KickParameters, MatchParameters, PageParameters,
-    RetainedParameters, RoutesParameters, ScopeParameter, SlowParameters, SubscriptionsParameters,
-    TopTopicsParameters, TopicParameter,
+    AccessParameters, AuditParameters, BanParameters, ClientsParameters, CompareParameter,
+    DiagnosisParameter, EventsParameters, HistoryParameters, KickParameters, LimitParameter, MatchParameters,
+    OverviewParameter, PageParameters, RecordsParameters, RetainedMessagesParameters, RetainedParameters,
+    RetainedTopicsParameters, RoutesParameters, ScopeParameter, SearchParameters, SlowParameters,
+    SubscriptionsParameters, TopTopicsParameters, TopicParameter,
 };
 use super::refusal::ApiError;
 use super::shared::{ApiView, EventWatcherPermits, HandlerState};
 use super::view::{
-    AccessView, AppliedView, ApplyRequest, ConfigView, DiagnosisView, HistoriesView, HistoryView, MeshView,
-    MessagesView, OverviewView, RecordsPage, RightsView, RuleTestRequest, RuleTestView, SearchView,
+    AccessView, AddedEdgeView, AddedOperatorView, AppliedView, ApplyRequest, AuditPage, BacklogsView,
+    BackupPage, BackupRequest, BanRequest, BanView, BansPage, ChangedUsersView, ClearedLossesView,
+    ClearedView, ClientView, ClientsPage, ClusterView, ComparedRevisionView, ConfigView, Confirmed,
+    ConsumersView, DiagnosisView, EdgeRequest, EdgesView, EditRequest, EventsView, ForgetRequest,
+    ForgottenView, HealthView, HistoriesView, HistoryView, ImportedView, InvitationList, InvitationTerms,
+    KickedView, LeavingView, LoginRequest, LoginView, MeshView, MessagesView, NewInvitationView,
+    OperatorRequest, OperatorsView, OverviewView, PasswordRequest, PublishRequest, PublishedView,
+    PurgedQueueView, QueueActedView, QueueRequest, QueueStatesView, RecordsPage, RemovedOperatorView,
+    RemovedUserView, RetainedMessagesView, RetainedPage, RetainedTopicsView, RevisionsView, RevokedEdgeView,
+    RevokedInvitationView, RightsView, RollbackRequest, RotateCookieRequest, RotatedCookieView, RoutesPage,
+    RuleTestRequest, RuleTestView, SearchView, SinkActedView, SinkRequest, SinkTestView, SinksView,
+    SitesView, SlowSubscribersPage, StatsView, SubscriptionsPage, SystemTopicsView, TableEdit, TablesView,
+    TargetGroup, TopTopicsView, TraceRequest, UnbannedView, UserChange, UserChanges, UserDetailsPage,
+    UserDetailsView,
 };
-use super::view::{AddedEdgeView, EdgeRequest, EdgesView, RevokedEdgeView};
-use super::view::{
-    AddedOperatorView, AuditPage, LoginRequest, LoginView, OperatorRequest, OperatorsView, PasswordRequest,
-    RemovedOperatorView,
-};
-use super::view::{BacklogsView, ClearedLossesView, SitesView};
-use super::view::{
-    BackupPage, BackupRequest, BanRequest, BanView, BansPage, ClearedView, ClientView, ClientsPage,
-    ClusterView, Confirmed, EventsView, HealthView, KickedView, LeavingView, PublishRequest, PublishedView,
-    RemovedUserView, RetainedPage, RoutesPage, SlowSubscribersPage, StatsView, SubscriptionsPage,
-    TargetGroup, TopTopicsView, TraceRequest, UnbannedView,
-};
-use super::view::{
-    ChangedUsersView, ComparedRevisionView, ConsumersView, ImportedView, RevisionsView, RollbackRequest,
-    UserChange, UserChanges, UserDetailsPage, UserDetailsView,
-};
-use super::view::{EditRequest, SinkTestView, TableEdit, TablesView};
-use super::view::{ForgetRequest, ForgottenView};
-use super::view::{
-    InvitationList, InvitationTerms, NewInvitationView, RevokedInvitationView, RotateCookieRequest,
-    RotatedCookieView,
-};
-use super::view::{PurgedQueueView, QueueActedView, QueueRequest, QueueStatesView};
-use super::view::{RetainedMessagesView, RetainedTopicsView, SystemTopicsView};
-use super::view::{SinkActedView, SinkRequest, SinksView};
 use super::{LeaveRequest, NodeView, Readiness, console, proxy};
 
 /// Creates the router. `view` provides the answers, and `guard` decides which requests are allowed.

@@ -21,10 +21,9 @@ use super::view::{
 };
 use super::{
     Answers, ApiOperations, Ban, BanTarget, BansFull, ClientsQuery, FirstEntries, ForgetRefused, Later,
-    LeaveRefused, LeaveRequest, NodeView, PageRange, Readiness, RetainedQuery, RoutesQuery, SlowQuery,
-    SubscriptionsQuery, UserRefused,
+    LeaveRefused, LeaveRequest, MemberPageError, MemberPageRequest, NodeView, PageRange, Readiness,
+    RetainedQuery, RoutesQuery, SlowQuery, SubscriptionsQuery, UserRefused,
 };
-use super::{MemberPageError, MemberPageRequest};
 use crate::broker::{Kick, Published, Unpublished};
 use crate::cluster::observe::Newest;
 use crate::cluster::requests::PeerRequestDispatcher;

@@ -10,15 +10,12 @@ use rumormq_machine::sensitive::RedactionAudience;
 use rumormq_mqtt::topic::{Topic, TopicFilter};
 
 use super::refusal::ApiError;
-use super::view::PurgedHistoryView;
-use super::view::{BackupPage, RestoredView};
 use super::view::{
-    ClientsPage, ConfigView, DecisionView, DiagnosisView, EdgeRequest, EdgesView, InvitationRequest,
-    InvitationView, MeshView, MessageView, NewInvitationView, OverviewView, PurgedQueueView, QueueActedView,
-    QueueAction, QueueStatesView, RetainedMessagesView, RotatedCookieView, Sample,
-};
-use super::view::{
-    ConsumerView, DeniedPublishView, HistoriesView, RecordsPage, UserDetailsPage, UserDetailsView,
+    BackupPage, ClientsPage, ConfigView, ConsumerView, DecisionView, DeniedPublishView, DiagnosisView,
+    EdgeRequest, EdgesView, HistoriesView, InvitationRequest, InvitationView, MeshView, MessageView,
+    NewInvitationView, OverviewView, PurgedHistoryView, PurgedQueueView, QueueActedView, QueueAction,
+    QueueStatesView, RecordsPage, RestoredView, RetainedMessagesView, RotatedCookieView, Sample,
+    UserDetailsPage, UserDetailsView,
 };
 use super::{Later, NodeView, PageRange};
 use crate::broker::{AddEdgeError, ClusterConfigRevision, UserEdit, UserEditError};

@@ -49,8 +49,7 @@ use std::pin::Pin;
 
 use tokio::sync::watch;
 
-pub use crate::broker::UserRefused;
-pub use crate::broker::{BansFull, Kick};
+pub use crate::broker::{BansFull, Kick, UserRefused};
 use crate::broker::{Published, Unpublished};
 pub use crate::cluster::observe::Newest;
 pub use rumormq_access::bans::{Ban, BanTarget};

@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 use super::cursor::PageCursor;
 use super::view::{
     BanView, BansPage, ClientView, ClientsPage, Missing, RetainedPage, RetainedView, RouteView, RoutesPage,
-    SlowSubscriberView, SlowSubscribersPage, SubscriptionView, SubscriptionsPage, UserView, UsersPage,
+    SlowSubscriberView, SlowSubscribersPage, SubscriptionView, SubscriptionsPage, UserDetailsPage,
+    UserDetailsView, UserView, UsersPage,
 };
-use super::view::{UserDetailsPage, UserDetailsView};
 
 /// Entries on a page if the request does not say.
 pub const DEFAULT_LIMIT: usize = 100;

@@ -2,8 +2,7 @@
 
 use axum::extract::{FromRequestParts, Query};
 use axum::http::request::Parts;
-use rumormq_machine::clock;
-use rumormq_machine::moment;
+use rumormq_machine::{clock, moment};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;

@@ -46,8 +46,9 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 
 pub use common::ClusterConfigBridges;
-pub use config::BridgeConfigEntry;
-pub use config::{BridgeConfig, BridgeOptions, BridgeTls, BridgeTopic, OptionsByBridge, RenamedTopic};
+pub use config::{
+    BridgeConfig, BridgeConfigEntry, BridgeOptions, BridgeTls, BridgeTopic, OptionsByBridge, RenamedTopic,
+};
 pub use remote::BridgeSetupError;
 
 use rumormq_access::lane::EdgePriorityLane;

@@ -7,8 +7,7 @@ use std::sync::Arc;
 use rumormq_machine::pki::{
     ClientTlsError, PkiFileError, client_config_with_server_check, explain_bridge_tls_error,
 };
-use rumormq_machine::text_file;
-use rumormq_machine::{socket, spawn_blocking};
+use rumormq_machine::{socket, spawn_blocking, text_file};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 

@@ -22,7 +22,6 @@ use rumormq_mqtt::codec::{self, DecodeError};
 use rumormq_storage::store::DataDir;
 
 use self::lanes::{BridgeConnectProgress, BridgeLaneSubscriptions};
-use super::BridgeContext;
 use super::config::{BridgeConfig, BridgeOptions};
 use super::exchange::{BridgeProtocolState, BridgeStateAcrossReconnects};
 use super::gate::{BridgeInFlightLimits, BridgeOutboundGate};
@@ -33,11 +32,11 @@ use super::relay::{BridgeMessageCounts, BridgeRelay, BridgeRelayError, LocalLimi
 use super::remote::{BridgeSetupError, RemoteBrokerEndpoint};
 use super::retained::{BridgeRetainedDigests, LocalRetained, RetainedCatchUp};
 use super::send_window::BridgeSendWindow;
-use super::state_topic;
 use super::subscriptions::{BridgeSubscribeOptions, RemoteSubscriptions};
 use super::suspects::{DisconnectCause, DisconnectSuspectPackets};
 use super::topics::{BridgedTopics, TopicMapping};
 use super::watchdog::HubSilenceWatchdog;
+use super::{BridgeContext, state_topic};
 use crate::broker::Capabilities;
 use crate::edge::Uplink;
 use crate::net::packet_stream::{PacketStream, StreamProgress};

@@ -107,8 +107,9 @@ use handover::{OutgoingHandovers, SessionInstaller};
 pub use histories::{Histories, HistoryReader, HistorySize, ReplayOutcome};
 use host::ClusterHost;
 use naming::TopicRewriteRules;
-pub use naming::bridge_state_name;
-pub use naming::{BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, edge_status_topic};
+pub use naming::{
+    BRIDGE_CLIENT_ID_PREFIX, EDGE_CONTROL_TOPIC, RewriteRule, bridge_state_name, edge_status_topic,
+};
 pub(crate) use persistence::AccessDecisions;
 use persistence::RestoredEntryCounts;
 pub use persistence::{

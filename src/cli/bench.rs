@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use rumormq_machine::pki;
-use rumormq_machine::text_file;
 use rumormq_machine::unit::duration;
+use rumormq_machine::{pki, text_file};
 use rumormq_mqtt::codec::packet::{ProtocolVersion, QoS};
 
 use super::failure::CommandFailure;

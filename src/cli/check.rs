@@ -4,8 +4,7 @@
 use std::path::Path;
 
 use clap::Args;
-use rumormq::config::Config;
-use rumormq::config::{LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
+use rumormq::config::{Config, LogFormat, Origin, Resolution, SETTINGS, Setting, Sources, default_file};
 use rumormq::node::unusable_files;
 use rumormq::sink;
 use rumormq_storage::store::{self, StoreError};
@@ -18,8 +17,7 @@ use super::given::NodeConfigArgs;
 use super::logging;
 use super::permissions::{self, PermissionQuestion};
 use super::remote::ask::print;
-use super::table::TextTable;
-use super::table::printable;
+use super::table::{TextTable, printable};
 use futures_util::future::join_all;
 
 /// The source that is shown for a setting that was not given.

@@ -19,9 +19,10 @@ use rumormq_mqtt::codec::packet::QoS;
 use rumormq_router::Strategy;
 use rumormq_storage::backlog::Overflow;
 
-use super::OverlappingSubscriptions;
-use super::{AdminToken, ClientCertificates, Cookie, Fsync, HostPort, LogFilter, LogFormat, NodeName};
-use super::{SecretSource, TopicFilter, TransportChoice, WaitFor};
+use super::{
+    AdminToken, ClientCertificates, Cookie, Fsync, HostPort, LogFilter, LogFormat, NodeName,
+    OverlappingSubscriptions, SecretSource, TopicFilter, TransportChoice, WaitFor,
+};
 use crate::broker::{ResponseTopic, ServerReference};
 use crate::net::PageOrigin;
 use ipnet::IpNet;

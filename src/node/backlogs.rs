@@ -4,11 +4,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use rumormq_machine::clock::InstantWallConverter;
-use rumormq_storage::backlog::BacklogSize;
-use rumormq_storage::backlog::LossReport;
+use rumormq_storage::backlog::{BacklogSize, LossReport};
 
-use crate::admin::view::LossView;
-use crate::admin::view::{BacklogView, BacklogsView, BudgetView, ReceiverKind};
+use crate::admin::view::{BacklogView, BacklogsView, BudgetView, LossView, ReceiverKind};
 use crate::broker::Broker;
 use crate::broker::client::Client;
 use crate::cluster::Cluster;

@@ -6,10 +6,9 @@ use rumormq_network::setup::LinkTls;
 
 use super::StartError;
 use super::listeners::TlsByListener;
-use crate::bridge;
 use crate::broker::Broker;
 use crate::config::{Config, ConfigError, Origin};
-use crate::sink;
+use crate::{bridge, sink};
 
 /// Reads the certificates, keys and passwords that a valid configuration names. Returns the errors that would keep a
 /// node from starting.

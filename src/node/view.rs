@@ -17,8 +17,7 @@ use rumormq_router::observation::top_topics::{Counted, CountsFull};
 use rumormq_router::observation::trace::{Order, TracePart, TracerFull};
 use rumormq_router::{GroupMemberCount, MatchingFilter, PeerIndex};
 use rumormq_wire::gossip::REPLICATED_SET_SPECS;
-use tokio::sync::watch;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{mpsc, oneshot, watch};
 
 use super::backup_transfer::{self, OfferedBackupPages};
 use super::clients::{self, ClientPages};
@@ -26,9 +25,8 @@ use super::departure::NodeShutdownState;
 use super::inspection::{ConsoleInspector, InspectedNodeParts};
 use super::members::{link_kind_and_relay, outside_state, sites, state_of};
 use super::metrics::gateway;
-use super::sinks;
 use super::tls_files::TlsFilesInUse;
-use super::{backup, metrics, slow};
+use super::{backup, metrics, sinks, slow};
 use crate::admin::view::{
     BacklogsView, BackupList, BackupPage, BanView, BansPage, ClientView, ClientsPage, ClusterView, EventKind,
     EventView, HeadView, LeavingView, LinkKind, MatchView, MemberState, MemberView, NodeStats, ReloadAnswer,

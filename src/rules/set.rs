@@ -4,8 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use rumormq_mqtt::topic::check_name;
-use rumormq_mqtt::topic::{Level, SubscriptionFilter, Topic};
+use rumormq_mqtt::topic::{Level, SubscriptionFilter, Topic, check_name};
 use rumormq_mqtt::topic_tree::{FilterIndex, NodeId};
 use serde::Deserialize;
 use smol_str::SmolStr;

@@ -12,8 +12,9 @@ use rumormq_custody::SessionCatchUpRange;
 use rumormq_machine::clock::InstantWallConverter;
 use rumormq_mqtt::codec::packet::{PacketId, QoS};
 use rumormq_mqtt::message::{DeliveryToken, Message, PortableDeliveryToken, PortableMessage, QueuedMessage};
-use rumormq_storage::backlog::CountedPublishIds;
-use rumormq_storage::backlog::{BacklogItem, BlockStore, MessageRun, PublishSet, merge_entries_with_runs};
+use rumormq_storage::backlog::{
+    BacklogItem, BlockStore, CountedPublishIds, MessageRun, PublishSet, merge_entries_with_runs,
+};
 use serde::{Deserialize, Serialize};
 
 use super::reading::PortableSessionPositions;

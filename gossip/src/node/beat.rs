@@ -288,9 +288,10 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::SetSpec;
     use crate::config::Config;
     use crate::incarnation_id::{Incarnation, NodeName};
-    use crate::{SetSpec, message::ReportHash};
+    use crate::message::ReportHash;
 
     fn incarnation_id(number: usize) -> IncarnationId {
         let name = NodeName::parse(&format!("n{number}@host")).unwrap();

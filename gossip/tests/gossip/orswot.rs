@@ -4,7 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use crdts::{CmRDT, CvRDT, Dot, Orswot, VClock, orswot::Op};
+use crdts::orswot::Op;
+use crdts::{CmRDT, CvRDT, Dot, Orswot, VClock};
 use proptest::prelude::*;
 use rumormq_gossip::{Incarnation, IncarnationId, LaneLimits, NodeName, ReplicatedSet, SetId};
 

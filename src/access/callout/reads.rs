@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_machine::clock;
-use rumormq_machine::spawn;
+use rumormq_machine::{clock, spawn};
 use tokio::sync::Notify;
 
 use super::actions::{AuthzCalloutService, AuthzCalloutSubject, CalloutAction};

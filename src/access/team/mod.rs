@@ -22,19 +22,15 @@ mod throttle;
 
 use rumormq_gossip::Stamp;
 
-pub use audit::{AuditEntry, AuditFilter, AuditKind, AuditLog, AuditResult};
+pub use audit::{AUDIT_KEY_PREFIX, AuditEntry, AuditFilter, AuditKind, AuditLog, AuditResult};
 pub use login::{OPERATOR_LOGIN_TTL_MS, OperatorLogin};
-pub use operators::{Operator, OperatorChangeError, Operators};
+pub use operators::{
+    OPERATOR_KEY_PREFIX, OPERATOR_LOGOUT_KEY_PREFIX, OPERATOR_PASSWORD_KEY_PREFIX,
+    OPERATOR_REMOVAL_KEY_PREFIX, Operator, OperatorChangeError, Operators,
+};
 pub use role::{GuestAccess, OperatorRights, Right, Role};
 pub use sign_on::{RoleMapping, SingleSignOnConfig};
 pub use throttle::AuditThrottle;
-pub use {
-    audit::AUDIT_KEY_PREFIX,
-    operators::{
-        OPERATOR_KEY_PREFIX, OPERATOR_LOGOUT_KEY_PREFIX, OPERATOR_PASSWORD_KEY_PREFIX,
-        OPERATOR_REMOVAL_KEY_PREFIX,
-    },
-};
 
 /// A key of the replicated set, with its new value. An empty value takes the entry back.
 pub type TeamEntry = (String, Vec<u8>);

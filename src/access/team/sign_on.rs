@@ -7,8 +7,7 @@ use std::str::FromStr;
 use ipnet::IpNet;
 
 use super::{OperatorRights, Operators, Role};
-use crate::jwt::ClaimedGroups;
-use crate::jwt::JwtCheck;
+use crate::jwt::{ClaimedGroups, JwtCheck};
 
 /// The word that grants payloads, in place of a role.
 const PAYLOAD_ACCESS_KEYWORD: &str = "payloads";

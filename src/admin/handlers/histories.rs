@@ -11,8 +11,7 @@ use crate::admin::inspection::{self, RecordsRefused, RecordsSearch};
 use crate::admin::parameters::{RecordsParameters, parse_time_parameter_ms, part};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;
-use crate::admin::view::PurgedHistoryView;
-use crate::admin::view::{HistoriesView, RecordsPage};
+use crate::admin::view::{HistoriesView, PurgedHistoryView, RecordsPage};
 
 /// The most records that `last` may ask for.
 const HISTORY_LAST_RECORDS_MAX: usize = 10_000;

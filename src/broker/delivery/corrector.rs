@@ -18,7 +18,8 @@ use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, Winner};
 use rumormq_mqtt::codec::packet::QoS;
 use rumormq_router::{MatchOptions, Router};
-use tokio::sync::oneshot::{self, error::TryRecvError};
+use tokio::sync::oneshot::error::TryRecvError;
+use tokio::sync::oneshot::{self};
 
 use super::Deliverer;
 use super::corrections::topic_of_retained_key;

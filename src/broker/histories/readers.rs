@@ -12,18 +12,18 @@ use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
 use rumormq_router::MatchOptions;
 use rumormq_session::frames::PublishFrames;
 use rumormq_session::{DropReason, SessionDeliveryOutcome};
-use rumormq_storage::history::RECORDS_POSSIBLY_LOST_MARKER;
 use rumormq_storage::history::{
-    FoundHistorySpan, HISTORY_EXTRA_RETENTION_US, History, HistoryPosition, HistoryRecord, ReplayRequest,
-    ReplayStart, SpanContent, gap_topic,
+    FoundHistorySpan, HISTORY_EXTRA_RETENTION_US, History, HistoryPosition, HistoryRecord,
+    RECORDS_POSSIBLY_LOST_MARKER, ReplayRequest, ReplayStart, SpanContent, gap_topic,
 };
 use tokio::sync::Notify;
 
 use super::Histories;
 use crate::broker::client::{Client, ClientGuard, ClientState};
 use crate::broker::context::FlushAndMetricsBatch;
-use crate::broker::delivery::DeliveryCause;
-use crate::broker::delivery::{CachedReadAccess, JobOrRecordAccess, QueueOrHistorySubscription};
+use crate::broker::delivery::{
+    CachedReadAccess, DeliveryCause, JobOrRecordAccess, QueueOrHistorySubscription,
+};
 use crate::broker::record::ReplayProgress;
 
 /// With this many readers, a node refuses new subscriptions to histories. Existing subscriptions are always served.

@@ -12,8 +12,7 @@ use rumormq_mqtt::message::ApplicationMessage;
 use rumormq_mqtt::topic::Topic;
 use rumormq_router::observation::trace::{self, Happening};
 use rumormq_router::{MatchCache, MatchedReceivers, Router};
-use rumormq_rules::sparkplug;
-use rumormq_rules::{RowOrigin, RuleEvent};
+use rumormq_rules::{RowOrigin, RuleEvent, sparkplug};
 use rumormq_session::Session;
 
 use super::PublishPipeline;

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use rumormq_machine::log_throttle::LogThrottle;
-use rumormq_mqtt::topic::SubscriptionFilter;
-use rumormq_mqtt::topic::TopicFilter;
+use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
 use rumormq_router::ShareGroup;
 
 use super::JobQueues;

@@ -6,9 +6,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use rumormq_access::Identity;
-use rumormq_access::SessionUser;
 use rumormq_access::edge::edge_name;
+use rumormq_access::{Identity, SessionUser};
 use rumormq_custody::NodePhase;
 use rumormq_machine::clock;
 use rumormq_machine::log_throttle::LogThrottle;

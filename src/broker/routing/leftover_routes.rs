@@ -84,8 +84,7 @@ mod tests {
     use rumormq_mqtt::codec::packet::{PropertySet, QoS};
 
     use super::*;
-    use crate::broker::tests::plain;
-    use crate::broker::tests::{broker, connect_with, handle, subscribe_to};
+    use crate::broker::tests::{broker, connect_with, handle, plain, subscribe_to};
 
     #[test]
     fn an_ended_session_is_unrouted_step_by_step() {

@@ -17,8 +17,7 @@ use rumormq_storage::history::{ReplayRequest, history_named_in};
 use super::Routing;
 use crate::broker::auth::AclOperation;
 use crate::broker::client::{Client, Subscriber};
-use crate::broker::naming::JOBS_TOPIC_PREFIX;
-use crate::broker::naming::{ClientIdAndUsername, RewrittenTopic, is_sys_topic_filter};
+use crate::broker::naming::{ClientIdAndUsername, JOBS_TOPIC_PREFIX, RewrittenTopic, is_sys_topic_filter};
 
 /// The beginning of a subscription to a queue.
 pub(super) const QUEUE_SUBSCRIPTION_PREFIX: &str = "$queue/";

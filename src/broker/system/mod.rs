@@ -31,8 +31,7 @@ use rumormq_session::frames::PublishFrames;
 
 use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
-use crate::broker::delivery::PublishArrivalPath;
-use crate::broker::delivery::{Deliverer, DeliveryCause};
+use crate::broker::delivery::{Deliverer, DeliveryCause, PublishArrivalPath};
 use crate::broker::publish::{PublishPipeline, PublishSource};
 use crate::broker::rules::RuleRunner;
 use crate::broker::sessions::Sessions;

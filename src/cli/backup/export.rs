@@ -13,8 +13,10 @@ use rumormq::broker::BackupKeyKind;
 use rumormq::cluster::delivery::shared::BacklogKey;
 use rumormq_machine::clock;
 
-use super::file::{BACKUP_VERSION_BASE, BACKUP_VERSION_WITH_HISTORIES, BACKUP_VERSION_WITH_REVOCATIONS};
-use super::file::{BackupEntryCounts, BackupNodeCoverage, BackupWriter};
+use super::file::{
+    BACKUP_VERSION_BASE, BACKUP_VERSION_WITH_HISTORIES, BACKUP_VERSION_WITH_REVOCATIONS, BackupEntryCounts,
+    BackupNodeCoverage, BackupWriter,
+};
 use super::sessions::BackupSessionWriter;
 use super::source::{BackupSourceNode, cluster};
 use crate::cli::client::{NodeApiEndpoint, RequestNodeScope, parse_api_response};

@@ -4,17 +4,16 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use clap::Args;
-use rumormq::admin::view::SitesView;
-use rumormq::admin::view::address_adds_to_name;
-use rumormq::admin::view::{ClusterState, ConvergenceView, Finding, OverviewView};
-use rumormq::admin::view::{ClusterView, HeadView, LinkKind, MemberState, MemberView, MeshView};
+use rumormq::admin::view::{
+    ClusterState, ClusterView, ConvergenceView, Finding, HeadView, LinkKind, MemberState, MemberView,
+    MeshView, OverviewView, SitesView, address_adds_to_name,
+};
 
 use super::backlogs::{BACKLOGS_API_PATH, losses};
 use super::{sites, topology};
 use crate::cli::client::{ApiClient, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::table::escape_controls_on_terminal;
-use crate::cli::table::{TextTable, terminal_width};
+use crate::cli::table::{TextTable, escape_controls_on_terminal, terminal_width};
 
 const CLUSTER_API_PATH: &str = "/api/v1/cluster";
 /// How often `status --check` asks again for the answers of other nodes.

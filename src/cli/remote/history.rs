@@ -5,15 +5,15 @@ use std::io::{self, BufWriter, Write};
 
 use clap::Args;
 use rumormq::admin::MAX_LIMIT;
-use rumormq::admin::view::{GapView, PurgedHistoryView, joined_gaps};
-use rumormq::admin::view::{HistoriesView, Missing, RecordView, RecordsPage};
+use rumormq::admin::view::{
+    GapView, HistoriesView, Missing, PurgedHistoryView, RecordView, RecordsPage, joined_gaps,
+};
 
 use super::ask::{print, print_to_stderr};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded};
 use crate::cli::failure::CommandFailure;
 use crate::cli::moment::{format_utc_from_micros, format_utc_from_millis, moment};
-use crate::cli::table::escape_controls_on_terminal;
-use crate::cli::table::{TextTable, printable};
+use crate::cli::table::{TextTable, escape_controls_on_terminal, printable};
 
 const HISTORIES_API_PATH: &str = "/api/v1/histories";
 

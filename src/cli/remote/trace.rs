@@ -14,8 +14,7 @@ use super::ask::print_to_stderr;
 use super::lists::print_unresponsive_nodes;
 use crate::cli::client::{ApiClient, RequestNodeScope, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::table::escape_controls_on_terminal;
-use crate::cli::table::printable;
+use crate::cli::table::{escape_controls_on_terminal, printable};
 
 /// Arguments of `rumormq trace`.
 #[derive(Debug, Args)]

@@ -8,8 +8,7 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Cell, Paragraph, Row, Sparkline, Table};
-use rumormq::admin::view::Finding;
-use rumormq::admin::view::{ClusterState, LinkKind, MemberState};
+use rumormq::admin::view::{ClusterState, Finding, LinkKind, MemberState};
 
 use super::model::{Pane, TopScreenModel};
 use crate::cli::remote::ask::state_name;

@@ -1,11 +1,10 @@
 //! Options and counters of a TCP connection that belongs to other code by now.
 
-use std::fmt;
-use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Once, Weak};
+use std::{fmt, io};
 
 use socket2::{SockRef, Socket};
 

@@ -7,8 +7,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::diagnostics::describe_tcp_socket;
-use super::unmap_ipv4_address;
-use super::{SocketReader, SocketStream};
+use super::{SocketReader, SocketStream, unmap_ipv4_address};
 use crate::spawn_blocking;
 
 /// The number of readings of the tables in `/proc`. While a table changes, a reading may lack unrelated sockets.

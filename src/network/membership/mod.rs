@@ -11,8 +11,7 @@ mod peer;
 mod peers;
 mod roster;
 
-pub use members::member_status;
-pub use members::{JoinProgress, MemberInfo, MemberTable, Observations};
+pub use members::{JoinProgress, MemberInfo, MemberTable, Observations, member_status};
 pub use newcomers::NewMembersAndGroups;
 pub use peer::{Destinations, ForwardStallReason, Peer, SharedMessageOrigin};
 pub(crate) use peer::{Link, RelayPath, RelayedPeers};

@@ -17,8 +17,7 @@ use quinn::udp::{RecvMeta, Transmit};
 use quinn::{AsyncUdpSocket, UdpPoller};
 use rumormq_gossip::chitchat::Datagrams;
 use rumormq_machine::clock;
-use rumormq_machine::socket::unmap_ipv4_address;
-use rumormq_machine::socket::{DatagramSocket, frame_header_bytes};
+use rumormq_machine::socket::{DatagramSocket, frame_header_bytes, unmap_ipv4_address};
 use tokio::sync::Notify;
 
 use super::repeats::RepeatSpacing;

@@ -5,8 +5,9 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use rumormq_machine::spawn_in;
-use rumormq_storage::history::ReplayStart;
-use rumormq_storage::history::{FoundHistorySpan, History, HistoryCounts, HistoryPosition, RecordSelection};
+use rumormq_storage::history::{
+    FoundHistorySpan, History, HistoryCounts, HistoryPosition, RecordSelection, ReplayStart,
+};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};

@@ -10,14 +10,12 @@ use base64::engine::general_purpose::STANDARD;
 use rumormq_machine::clock;
 use rumormq_storage::history::{
     CLOCK_LEAD_MICROS_MAX, FoundHistorySpan, HistoryConfig, HistoryPosition, HistoryRecord,
-    MICROS_PER_SECOND, RecordSelection, SpanContent,
+    MICROS_PER_SECOND, RECORDS_LOST_MARKER, RECORDS_POSSIBLY_LOST_MARKER, RecordSelection, SpanContent,
 };
-use rumormq_storage::history::{RECORDS_LOST_MARKER, RECORDS_POSSIBLY_LOST_MARKER};
 
 use super::HistoryReadService;
 use super::pull::HistoryPull;
-use crate::admin::view::{GapView, joined_gaps};
-use crate::admin::view::{RecordView, RecordedHistoryView, RecordsPage};
+use crate::admin::view::{GapView, RecordView, RecordedHistoryView, RecordsPage, joined_gaps};
 use crate::admin::{RecordsRefused, RecordsSearch, next_page};
 use crate::broker::Broker;
 

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use rumormq_machine::clock;
-use rumormq_machine::spawn_blocking;
+use rumormq_machine::{clock, spawn_blocking};
 
 use super::ConsoleInspector;
 use crate::admin::view::{NodeStats, Sample, TrafficView};

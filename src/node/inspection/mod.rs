@@ -29,17 +29,14 @@ use rumormq_mqtt::topic::Topic;
 use super::configuration::{BridgePlacement, ConfigApplier};
 use super::histories::{self, HistoryReadService};
 use super::joining::{CookieRotationCoordinator, Cookies, Inviter};
-use super::requests::PurgeHistory;
-use super::requests::{GetEdges, GetHistories, InspectorRequest, split};
+use super::requests::{GetEdges, GetHistories, InspectorRequest, PurgeHistory, split};
 use super::stats::NodeStatsCache;
-use crate::admin::view::PurgedHistoryView;
-use crate::admin::view::{BackupPage, RestoredView};
 use crate::admin::view::{
-    ClientsPage, ConfigView, ConsumerView, DecisionView, DeniedPublishView, DiagnosisView, EdgeRequest,
-    EdgesView, HistoriesView, InvitationRequest, InvitationView, MeshView, MessageView, Missing,
-    NewInvitationView, OverviewView, PurgedQueueView, QueueActedView, QueueAction, QueueStatesView,
-    RecordsPage, RetainedMessagesView, RevisionView, RotatedCookieView, Sample, SinksView, UserDetailsPage,
-    UserDetailsView,
+    BackupPage, ClientsPage, ConfigView, ConsumerView, DecisionView, DeniedPublishView, DiagnosisView,
+    EdgeRequest, EdgesView, HistoriesView, InvitationRequest, InvitationView, MeshView, MessageView, Missing,
+    NewInvitationView, OverviewView, PurgedHistoryView, PurgedQueueView, QueueActedView, QueueAction,
+    QueueStatesView, RecordsPage, RestoredView, RetainedMessagesView, RevisionView, RotatedCookieView,
+    Sample, SinksView, UserDetailsPage, UserDetailsView,
 };
 use crate::admin::{Inspection, Later, PageRange, RecordsRefused, RecordsSearch, RetainedTextSearch};
 use crate::bridge::BridgeHealthReader;

@@ -7,9 +7,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use rumormq_access::token_text::digest;
 use rumormq_gossip::seal::{ClusterKeys, Cookie, KeyError};
-use rumormq_machine::clock;
-use rumormq_machine::spawn;
 use rumormq_machine::text_file::{self, TextFileKind};
+use rumormq_machine::{clock, spawn};
 use rumormq_storage::store::{COOKIE_FILE, DataDir, StoreError, StoredMembership};
 use serde::{Deserialize, Serialize};
 

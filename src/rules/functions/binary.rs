@@ -4,9 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD, URL_SAFE, URL_SAFE_NO_PAD};
 
 use super::{FunctionResult, SqlFunctionCall};
-use crate::sparkplug;
-use crate::{ROW_BYTES_MAX, RuleInput};
-use crate::{RuleFailure, Value};
+use crate::{ROW_BYTES_MAX, RuleFailure, RuleInput, Value, sparkplug};
 
 pub fn base64_encode(call: &SqlFunctionCall<'_>) -> FunctionResult {
     let engine = match (has_option(call, "urlsafe")?, has_option(call, "no_padding")?) {

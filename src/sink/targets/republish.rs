@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use percent_encoding::percent_encode_byte;
 use rumormq_machine::clock;
-use rumormq_mqtt::codec::packet::PropertySet;
-use rumormq_mqtt::codec::packet::QoS;
+use rumormq_mqtt::codec::packet::{PropertySet, QoS};
 use rumormq_mqtt::message::{ApplicationMessage, Message};
 use rumormq_mqtt::topic::{Topic, discouraged_character};
 use rumormq_rules::{

@@ -8,8 +8,7 @@ use bytes::Bytes;
 use rumormq_mqtt::topic::{Topic, TopicFilter};
 use serde::{Deserialize, Serialize};
 
-use super::RECORDS_LOST_MARKER;
-use super::{HistoryPage, HistoryPosition, HistoryRecord, HistoryTrackPages};
+use super::{HistoryPage, HistoryPosition, HistoryRecord, HistoryTrackPages, RECORDS_LOST_MARKER};
 
 /// The bytes of pages after which a scan ends, so that other readers get their turn.
 const HISTORY_SCAN_BYTES_MAX: usize = 4 << 20;

@@ -40,9 +40,9 @@ pub use damage::StoreCorruption;
 pub use data_dir::{DataDir, FoundIdentity};
 pub use disk::FsyncMode;
 pub use fsync::Fsync;
-pub use identity::IDENTITY_FORMAT_VERSION as IDENTITY_FORMAT;
 pub use identity::{
-    CleanStop, KnownPeer, LastIncarnationState, MemberDiscoveryHints, StoredIdentity, StoredMembers,
+    CleanStop, IDENTITY_FORMAT_VERSION as IDENTITY_FORMAT, KnownPeer, LastIncarnationState,
+    MemberDiscoveryHints, StoredIdentity, StoredMembers,
 };
 pub use key::StoreKey;
 pub use membership::{COOKIE_FILE, JOIN_NONCE_FILE, StoredMembership};

@@ -1,10 +1,9 @@
 //! Runs a history in a process of its own. Tokio and the broker have a few counters for the whole process, so that one
 //! history would change the next.
 
-use std::env;
-use std::fmt;
 use std::process::{Command, Output};
 use std::time::Duration;
+use std::{env, fmt};
 
 use tracing::Level;
 use tracing_subscriber::filter::Targets;

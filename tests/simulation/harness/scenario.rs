@@ -21,8 +21,7 @@ use crate::harness::inspection::inspect;
 use crate::harness::journal::Journal;
 use crate::harness::layout::Layout;
 use crate::harness::nodes::Nodes;
-use crate::harness::operator::Fault;
-use crate::harness::operator::{Operator, Step};
+use crate::harness::operator::{Fault, Operator, Step};
 use crate::harness::world::{HostId, Line, Millis};
 
 /// The machine of all devices.

@@ -8,8 +8,9 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rumormq::admin::view::{ClusterView, MemberState};
 use rumormq::codec::Packet;
-use rumormq::codec::packet::SubscriptionOptions;
-use rumormq::codec::packet::{PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, Unsubscribe};
+use rumormq::codec::packet::{
+    PacketId, Properties, PropertySet, ProtocolVersion, Publish, QoS, SubscriptionOptions, Unsubscribe,
+};
 use rumormq::config::Config;
 use rumormq::emulation::NetworkProfile;
 use tokio::sync::mpsc;

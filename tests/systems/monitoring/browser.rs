@@ -8,7 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use support::processes::{self, netns::Namespace};
+use support::processes::netns::Namespace;
+use support::processes::{self};
 use tokio_tungstenite::tungstenite::{self, WebSocket};
 
 /// The name of the program and its package in Debian.

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
+use support::processes::http::Http;
 use support::processes::netns::Namespace;
-use support::processes::{self, http::Http};
+use support::processes::{self};
 
 use crate::monitoring::dashboards::folder;
 

@@ -5,8 +5,7 @@ use axum::extract::State;
 use rumormq_access::team::AuditFilter;
 
 use crate::admin::handlers::diagnosis::blocking;
-use crate::admin::parameters::Scope;
-use crate::admin::parameters::{AuditParameters, parse_time_parameter_ms, part};
+use crate::admin::parameters::{AuditParameters, Scope, parse_time_parameter_ms, part};
 use crate::admin::question::{RollCall, ask};
 use crate::admin::refusal::ApiError;
 use crate::admin::shared::ApiView;

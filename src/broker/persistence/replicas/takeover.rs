@@ -1,7 +1,6 @@
 //! Takes over the waiting messages and the wills of a lost node from its replica.
 
-use std::collections::BTreeMap;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 

@@ -45,7 +45,8 @@ fn arrives(
 
 #[test]
 fn the_claim_decides_what_becomes_of_a_session() {
-    use departure::{SessionSendStep as Step, SessionSendStepOutcome::Claims};
+    use departure::SessionSendStep as Step;
+    use departure::SessionSendStepOutcome::Claims;
     let checked = |value: ClaimValue, own: u64| {
         let owner = Some(Claim { value, ..claim("b@h", 9) });
         departs([Claims(SessionClaims { owner, own: Some(Stamp(own)), ..SessionClaims::default() })])
@@ -85,7 +86,8 @@ fn a_void_will_stays_void_after_further_claims() {
 
 #[test]
 fn a_holder_without_the_session_says_so() {
-    use departure::{SessionSendStep as Step, SessionSendStepOutcome::*};
+    use departure::SessionSendStep as Step;
+    use departure::SessionSendStepOutcome::*;
     let checked = Claims(SessionClaims { owner: Some(claim("b@h", 9)), ..SessionClaims::default() });
     assert_eq!(departs([checked.clone(), Released(false)]), Step::Deny);
     assert_eq!(departs([checked, Released(false), Done]), Step::End);
@@ -93,7 +95,8 @@ fn a_holder_without_the_session_says_so() {
 
 #[test]
 fn the_newest_session_is_taken_first() {
-    use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome::*};
+    use arrival::SessionFetchStep as Step;
+    use arrival::SessionFetchStepOutcome::*;
     let listed = Listed(vec![holder("a@h", 3), holder("b@h", 7), holder("c@h", 5)]);
     let first = [Answered(true), listed.clone()];
     assert_eq!(arrives(false, first.clone()), Step::Take(holder("b@h", 7)));
@@ -106,7 +109,8 @@ fn the_newest_session_is_taken_first() {
 /// The former owner may have claimed the session without receiving it.
 #[test]
 fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
-    use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome::*};
+    use arrival::SessionFetchStep as Step;
+    use arrival::SessionFetchStepOutcome::*;
     let missing =
         [Answered(true), Listed(vec![holder("a@h", 3)]), Failed(self::SessionFetchFailure::Gone), Done];
     assert_eq!(arrives(false, missing.clone()), Step::AwaitAll);
@@ -118,7 +122,8 @@ fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
 
 #[test]
 fn a_session_is_asked_for_again_if_the_last_offer_is_withdrawn() {
-    use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome::*};
+    use arrival::SessionFetchStep as Step;
+    use arrival::SessionFetchStepOutcome::*;
     let withdrawn = [
         Answered(false),
         Done,

@@ -7,11 +7,9 @@
 use std::sync::Arc;
 
 use rumormq_machine::clock;
-use rumormq_mqtt::message::PublishId;
-use rumormq_mqtt::message::{ApplicationMessage, Message};
+use rumormq_mqtt::message::{ApplicationMessage, Message, PublishId};
 use rumormq_storage::backlog::{Backlog, MessageRun};
-use rumormq_storage::history::ClosedHistoryPage;
-use rumormq_storage::history::{HistoryConfig, HistoryPage, HistoryTrackPages};
+use rumormq_storage::history::{ClosedHistoryPage, HistoryConfig, HistoryPage, HistoryTrackPages};
 
 use super::NamedBacklogs;
 use crate::cluster::host::GroupBacklogEntry;
