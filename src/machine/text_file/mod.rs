@@ -13,6 +13,8 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
+use encoding_rs::Encoding;
+
 use decoder::TextFileDecoder;
 pub use decomposed::{decomposed_warning, first_decomposed_line, is_decomposed};
 pub use expectation::without_rust_type;
@@ -47,15 +49,20 @@ pub fn read(path: &Path, kind: TextFileKind) -> io::Result<String> {
 /// text is returned unchanged.
 ///
 /// # Errors
-/// If the system refuses to read the file, if it exceeds a limit of its kind, or if it begins like UTF-16 without a
-/// byte-order mark and is no payload. Its zero bytes would become part of the secret.
+/// If the system refuses to read the file, if it exceeds a limit of its kind, or if it is text that cannot be read. Its
+/// byte-order mark or its zero bytes would become part of the secret.
 pub fn read_bytes(path: &Path, kind: TextFileKind) -> io::Result<Vec<u8>> {
     let (file, len) = open(path, kind)?;
     let mut bytes = Vec::with_capacity(len);
     file.take(kind.max_len() as u64 + 1).read_to_end(&mut bytes)?;
     kind.check_len(bytes.len())?;
+    let is_refused = match kind {
+        TextFileKind::PAYLOAD => false,
+        TextFileKind::CONFIGURATION => bytes.contains(&0),
+        _ => Encoding::for_bom(&bytes).is_some() || begins_like_unmarked_utf_16(&bytes),
+    };
     match decode(&bytes[..]) {
-        Err(error) if kind != TextFileKind::PAYLOAD && begins_like_unmarked_utf_16(&bytes) => Err(error),
+        Err(error) if is_refused => Err(error),
         decoded => Ok(decoded.map_or(bytes, String::into_bytes)),
     }
 }

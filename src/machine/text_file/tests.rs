@@ -64,7 +64,7 @@ fn text_is_decoded_from_every_supported_encoding_wherever_its_pieces_end() {
 }
 
 #[test]
-fn undecodable_bytes_are_explained_with_their_line_and_stay_a_secret() {
+fn undecodable_bytes_are_explained_with_their_line_and_stay_a_secret_unless_they_have_a_mark() {
     let odd = [utf_16("\u{FEFF}a\nb", u16::to_le_bytes), vec![b'c']].concat();
     for (bytes, expected) in [
         // "Küche" in windows-1252.
@@ -79,7 +79,9 @@ fn undecodable_bytes_are_explained_with_their_line_and_stay_a_secret() {
         let file = Scratch::new("undecodable", bytes);
         let reason = read(&file.0, TextFileKind::CONFIGURATION).expect_err(expected);
         assert!(reason.to_string().starts_with(expected), "{reason}, not {expected}");
-        assert_eq!(read_bytes(&file.0, TextFileKind::SECRET).expect("any bytes"), bytes);
+        let secret = read_bytes(&file.0, TextFileKind::SECRET).ok();
+        assert_eq!(secret.as_deref(), (!bytes.starts_with(b"\xFF\xFE")).then_some(bytes));
+        assert_eq!(read_bytes(&file.0, TextFileKind::CONFIGURATION).is_err(), bytes.contains(&0));
     }
 }
 

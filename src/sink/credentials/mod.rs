@@ -162,8 +162,9 @@ impl SinkSecretSource {
         let secret = match self {
             SinkSecretSource::File(path) => {
                 let line = text_file::read_first_line(path).map_err(|error| error.to_string());
-                let line =
-                    line.and_then(|line| String::from_utf8(line).map_err(|_| "it is not UTF-8".to_owned()));
+                let line = line.and_then(|line| {
+                    String::from_utf8(line).map_err(|_| "it is not UTF-8: save the file as UTF-8".to_owned())
+                });
                 line.map_err(|reason| format!("cannot read {}: {reason}", self.shown_name()))
             }
             SinkSecretSource::Variable(name) => std::env::var(name)

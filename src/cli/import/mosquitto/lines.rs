@@ -43,7 +43,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<ConfLine>, CommandFailure> {
         let written = written.to_ascii_lowercase();
         let place = || format!("{}:{number}: {}", path.display(), shortened(&written));
         match keys::look_up_conf_key(&written) {
-            _ if written.contains(['\0', '\u{fffd}']) => {
+            _ if written.contains('\u{fffd}') => {
                 mistakes.push(format!("{}: it is not text in UTF-8", place()))
             }
             Some(_) if value.is_empty() => mistakes.push(format!("{}: it needs a value", place())),
