@@ -1,10 +1,10 @@
 //! The authenticators, which are asked about a client one after the other.
 
-use std::fmt;
-use std::str::FromStr;
+use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 /// A way to find out who a client is. Each authenticator says yes, says no, or leaves the client to the next one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case", ascii_case_insensitive)]
 pub enum Authenticator {
     /// The name in the client's certificate is its user name. It never says no: the transport has refused clients with
     /// invalid certificates. Clients without a certificate are left to the next authenticator.
@@ -24,36 +24,10 @@ pub enum Authenticator {
 
 impl Authenticator {
     /// All authenticators, in the order in which they are asked by default.
-    pub const ALL: [Authenticator; 5] = [
-        Authenticator::Certificate,
-        Authenticator::Scram,
-        Authenticator::Jwt,
-        Authenticator::Password,
-        Authenticator::Http,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the name in the configuration.
     pub fn name(self) -> &'static str {
-        match self {
-            Authenticator::Certificate => "certificate",
-            Authenticator::Scram => "scram",
-            Authenticator::Jwt => "jwt",
-            Authenticator::Password => "password",
-            Authenticator::Http => "http",
-        }
-    }
-}
-
-impl FromStr for Authenticator {
-    type Err = ();
-
-    fn from_str(text: &str) -> Result<Authenticator, ()> {
-        Authenticator::ALL.into_iter().find(|it| it.name().eq_ignore_ascii_case(text)).ok_or(())
-    }
-}
-
-impl fmt::Display for Authenticator {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
+        self.into()
     }
 }

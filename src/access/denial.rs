@@ -5,25 +5,31 @@ use std::time::Instant;
 
 use parking_lot::Mutex;
 use rumormq_machine::log_throttle::LogThrottle;
+use strum::{IntoStaticStr, VariantNames};
 
 use super::jwt::JwtRejection;
 
 /// The reason why a client is refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum ConnectDenial {
     /// There is no such user, or it has another password. The answer does not say which.
     WrongPassword,
     /// The client gives no user name, but needs one.
     Anonymous,
     /// The client's Authentication Method is not known.
+    #[strum(serialize = "unknown_method")]
     Method,
     /// The authentication exchange failed.
+    #[strum(serialize = "not_proved")]
     Proof,
     /// Too many other clients wait for a password check.
     Busy,
     /// The client's token is not accepted.
+    #[strum(serialize = "wrong_token")]
     Token(JwtRejection),
     /// The authentication service refuses the client.
+    #[strum(serialize = "refused_by_service")]
     Service,
     /// The authentication service does not answer.
     NoService,
@@ -32,56 +38,24 @@ pub enum ConnectDenial {
     /// The client is banned.
     Banned,
     /// The client's names do not fit into the mountpoint of its listener.
+    #[strum(serialize = "no_mountpoint")]
     Mountpoint,
     /// The client is not the edge that it claims to be, or the edge has no grant.
+    #[strum(serialize = "no_edge")]
     Edge,
     /// The client's user is disabled.
     Disabled,
     /// The client's user has all the connections that it may have.
+    #[strum(serialize = "too_many_connections")]
     Connections,
     /// The listener has no users, and the client comes through a proxy or from a foreign web page.
     NotLocal,
 }
 
 impl ConnectDenial {
-    /// All reasons, with one example of those that concern tokens.
-    pub const ALL: [ConnectDenial; 15] = [
-        ConnectDenial::WrongPassword,
-        ConnectDenial::Anonymous,
-        ConnectDenial::Method,
-        ConnectDenial::Proof,
-        ConnectDenial::Busy,
-        ConnectDenial::Token(JwtRejection::Malformed),
-        ConnectDenial::Service,
-        ConnectDenial::NoService,
-        ConnectDenial::Banned,
-        ConnectDenial::Mountpoint,
-        ConnectDenial::NoKeys,
-        ConnectDenial::Edge,
-        ConnectDenial::Disabled,
-        ConnectDenial::Connections,
-        ConnectDenial::NotLocal,
-    ];
-
     /// Returns the value of the metrics' `result` label.
     pub fn label(self) -> &'static str {
-        match self {
-            ConnectDenial::WrongPassword => "wrong_password",
-            ConnectDenial::Anonymous => "anonymous",
-            ConnectDenial::Method => "unknown_method",
-            ConnectDenial::Proof => "not_proved",
-            ConnectDenial::Busy => "busy",
-            ConnectDenial::Token(_) => "wrong_token",
-            ConnectDenial::Service => "refused_by_service",
-            ConnectDenial::NoService => "no_service",
-            ConnectDenial::NoKeys => "no_keys",
-            ConnectDenial::NotLocal => "not_local",
-            ConnectDenial::Banned => "banned",
-            ConnectDenial::Mountpoint => "no_mountpoint",
-            ConnectDenial::Edge => "no_edge",
-            ConnectDenial::Disabled => "disabled",
-            ConnectDenial::Connections => "too_many_connections",
-        }
+        self.into()
     }
 
     /// Returns whether the client has given credentials, and they were wrong.
@@ -93,27 +67,6 @@ impl ConnectDenial {
                 | ConnectDenial::Token(_)
                 | ConnectDenial::Service
         )
-    }
-
-    /// Returns the position in [`ConnectDenial::ALL`].
-    fn index(self) -> usize {
-        match self {
-            ConnectDenial::WrongPassword => 0,
-            ConnectDenial::Anonymous => 1,
-            ConnectDenial::Method => 2,
-            ConnectDenial::Proof => 3,
-            ConnectDenial::Busy => 4,
-            ConnectDenial::Token(_) => 5,
-            ConnectDenial::Service => 6,
-            ConnectDenial::NoService => 7,
-            ConnectDenial::Banned => 8,
-            ConnectDenial::Mountpoint => 9,
-            ConnectDenial::NoKeys => 10,
-            ConnectDenial::Edge => 11,
-            ConnectDenial::Disabled => 12,
-            ConnectDenial::Connections => 13,
-            ConnectDenial::NotLocal => 14,
-        }
     }
 
     /// Returns advice for the operator, in case the client should be accepted.
@@ -176,13 +129,14 @@ impl fmt::Display for ConnectDenial {
 
 /// Limits the log to one line a second for each reason, so that clients that guess passwords cannot fill disks.
 #[derive(Debug, Default)]
-pub struct DenialLogThrottle(Mutex<[LogThrottle<1>; ConnectDenial::ALL.len()]>);
+pub struct DenialLogThrottle(Mutex<[LogThrottle<1>; ConnectDenial::VARIANTS.len()]>);
 
 impl DenialLogThrottle {
     /// Returns whether to log a refusal now. If so, the value is the number of refusals for the same reason that were
     /// not logged since the last line.
     pub fn may_log(&self, denial: ConnectDenial, now: Instant) -> Option<u64> {
-        self.0.lock()[denial.index()].admit(now)
+        let index = ConnectDenial::VARIANTS.iter().position(|label| *label == denial.label());
+        self.0.lock()[index.expect("each reason has a label")].admit(now)
     }
 }
 

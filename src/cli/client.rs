@@ -20,6 +20,7 @@ use rumormq_machine::http_client::{HttpClient, HttpError, ServiceUrl, read_body}
 use rumormq_machine::text_file::{self, TextFileKind};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use strum::IntoStaticStr;
 use tokio::runtime::{Builder, Runtime};
 
 use super::failure::CommandFailure;
@@ -42,7 +43,8 @@ pub(super) struct NodeApiEndpoint {
 }
 
 /// The nodes that a request is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub(super) enum RequestNodeScope {
     /// Only the node that is asked
     Node,
@@ -52,10 +54,7 @@ pub(super) enum RequestNodeScope {
 
 impl RequestNodeScope {
     pub(super) fn name(self) -> &'static str {
-        match self {
-            RequestNodeScope::Node => "node",
-            RequestNodeScope::Cluster => "cluster",
-        }
+        self.into()
     }
 }
 

@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 
 use parking_lot::Mutex;
 use rumormq_access::mountpoint::Mountpoint;
+use strum::{IntoStaticStr, VariantArray};
 use toml::Spanned;
 use toml::de::DeValue;
 
@@ -33,7 +34,8 @@ pub struct ListenerConfig {
 }
 
 /// The protocol that carries MQTT on a listener.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum ListenerProtocol {
     /// TCP.
     Mqtt,
@@ -223,17 +225,11 @@ fn intern_listener_name(name: &str) -> &'static str {
 
 impl ListenerProtocol {
     /// All protocols.
-    pub const ALL: [ListenerProtocol; 4] =
-        [ListenerProtocol::Mqtt, ListenerProtocol::Mqtts, ListenerProtocol::Ws, ListenerProtocol::Wss];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the name, which is also that of the setting for such a listener.
     pub fn name(self) -> &'static str {
-        match self {
-            ListenerProtocol::Mqtt => "mqtt",
-            ListenerProtocol::Mqtts => "mqtts",
-            ListenerProtocol::Ws => "ws",
-            ListenerProtocol::Wss => "wss",
-        }
+        self.into()
     }
 
     /// Returns whether clients use TLS.

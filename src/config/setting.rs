@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use rumormq_machine::sensitive::Sensitive;
 use rumormq_machine::unit::Unit;
+use strum::IntoStaticStr;
 
 use super::Config;
 use super::value::{NumericSettingValue, TextSettingValue};
@@ -22,9 +23,11 @@ pub struct Setting {
 }
 
 /// A table in the TOML file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Section {
     /// The part above all tables.
+    #[strum(serialize = "")]
     Top,
     /// `[listen]`
     Listen,
@@ -166,15 +169,7 @@ impl Section {
 
     /// Returns the name of the table; empty for the top.
     pub fn name(self) -> &'static str {
-        match self {
-            Section::Top => "",
-            Section::Listen => "listen",
-            Section::Tls => "tls",
-            Section::Access => "access",
-            Section::Cluster => "cluster",
-            Section::Limits => "limits",
-            Section::Broker => "broker",
-        }
+        self.into()
     }
 
     pub(super) fn key(self, name: &str) -> String {

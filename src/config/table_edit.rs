@@ -5,6 +5,7 @@ use std::ops::Range;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+use strum::IntoStaticStr;
 use toml::de::DeTable;
 
 use super::element::TomlElement;
@@ -16,8 +17,9 @@ pub type JsonTable = Map<String, Value>;
 const FIRST_KEYS_IN_NEW_TABLE: [&str; 6] = ["name", "http", "influxdb", "kafka", "postgres", "republish"];
 
 /// A list of tables that have names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "snake_case")]
 pub enum TableList {
     /// The tables `[[rule]]`.
     Rule,
@@ -65,10 +67,7 @@ impl TableList {
     }
 
     fn key(self) -> &'static str {
-        match self {
-            TableList::Rule => "rule",
-            TableList::Sink => "sink",
-        }
+        self.into()
     }
 }
 

@@ -1,11 +1,9 @@
 //! TLS for clients: certificates and keys from files, and the encrypted stream.
 
-use std::fmt;
 use std::io::{self, IoSlice};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::pin::Pin;
-use std::str::FromStr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::SystemTime;
@@ -73,7 +71,8 @@ impl TlsVersion {
 }
 
 /// Whether a client that is asked for a certificate must have one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::EnumString)]
+#[strum(serialize_all = "snake_case")]
 pub enum ClientCertificates {
     /// Without a certificate the handshake fails.
     Required,
@@ -249,27 +248,6 @@ impl TlsFiles {
             (_, error) => PkiFileError::Authorities { path: path.clone(), reason: error.to_string(), flag },
         });
         Ok((built?, revoked))
-    }
-}
-
-impl FromStr for ClientCertificates {
-    type Err = ();
-
-    fn from_str(text: &str) -> Result<ClientCertificates, ()> {
-        match text {
-            "required" => Ok(ClientCertificates::Required),
-            "optional" => Ok(ClientCertificates::Optional),
-            _ => Err(()),
-        }
-    }
-}
-
-impl fmt::Display for ClientCertificates {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ClientCertificates::Required => "required",
-            ClientCertificates::Optional => "optional",
-        })
     }
 }
 

@@ -44,6 +44,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use hashbrown::HashSet;
+use strum::IntoStaticStr;
 
 use ack_ring::{AckRing, AckSlot, OwedAck};
 use alias::outbound::{OutboundAliases, TopicAliasUse};
@@ -118,7 +119,8 @@ pub enum SessionDeliveryOutcome {
 }
 
 /// Why a message was dropped.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum DropReason {
     /// The QoS is 0, and the client is not connected.
     Offline,
@@ -133,12 +135,7 @@ pub enum DropReason {
 impl DropReason {
     /// Returns the value of the `reason` label in metrics.
     pub fn label(self) -> &'static str {
-        match self {
-            DropReason::Offline => "offline",
-            DropReason::SlowConsumer => "slow_consumer",
-            DropReason::QueueFull => "queue_full",
-            DropReason::PacketTooLarge => "packet_too_large",
-        }
+        self.into()
     }
 }
 

@@ -1,10 +1,13 @@
 //! Sorts the bytes between nodes by their purpose.
 
+use strum::{IntoStaticStr, VariantArray};
+
 use super::frame::LinkFrame;
 use super::{ReliableFrameHead, kind, relay};
 
 /// The reason why a node sends bytes to another node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum TrafficPurpose {
     /// Gossip about members, pings and handshakes.
     Membership,
@@ -24,13 +27,7 @@ pub struct BytesByPurpose(pub [u64; TrafficPurpose::ALL.len()]);
 
 impl TrafficPurpose {
     /// All purposes.
-    pub const ALL: [TrafficPurpose; 5] = [
-        TrafficPurpose::Membership,
-        TrafficPurpose::Repair,
-        TrafficPurpose::Replicas,
-        TrafficPurpose::Messages,
-        TrafficPurpose::Queries,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the purpose of a frame. A `LETTER` has the purpose of the frame that it wraps.
     pub fn of(frame: LinkFrame<'_>) -> TrafficPurpose {
@@ -50,13 +47,7 @@ impl TrafficPurpose {
 
     /// Returns the purpose's name in metrics and reports.
     pub fn label(self) -> &'static str {
-        match self {
-            TrafficPurpose::Membership => "membership",
-            TrafficPurpose::Repair => "repair",
-            TrafficPurpose::Replicas => "replicas",
-            TrafficPurpose::Messages => "messages",
-            TrafficPurpose::Queries => "queries",
-        }
+        self.into()
     }
 }
 

@@ -21,6 +21,7 @@ use base64::Engine;
 use base64::alphabet::STANDARD;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use ring::{digest, pbkdf2};
+use strum::IntoStaticStr;
 use subtle::ConstantTimeEq;
 use zeroize::Zeroizing;
 
@@ -65,7 +66,8 @@ enum HashFunction {
 }
 
 /// A hash function of the SHA family.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Sha {
     /// SHA-1, which EMQX calls `sha`.
     Sha1,
@@ -145,12 +147,7 @@ impl Sha {
 
     /// Returns the name of the function in a password file.
     pub fn name(self) -> &'static str {
-        match self {
-            Sha::Sha1 => "sha1",
-            Sha::Sha256 => "sha256",
-            Sha::Sha384 => "sha384",
-            Sha::Sha512 => "sha512",
-        }
+        self.into()
     }
 
     /// Returns the function with this name in a password file or in EMQX's configuration.

@@ -7,6 +7,7 @@ use parking_lot::RwLock;
 use rumormq_gossip::Stamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 use super::TeamEntry;
 
@@ -51,9 +52,23 @@ pub struct AuditEntry {
 }
 
 /// The kind of an entry in the audit log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    IntoStaticStr,
+    VariantArray,
+)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
+#[strum(serialize_all = "snake_case")]
 pub enum AuditKind {
     /// A change of the cluster, of a node or of a client.
     Change,
@@ -72,9 +87,12 @@ pub enum AuditKind {
 }
 
 /// The result of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, IntoStaticStr,
+)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
+#[strum(serialize_all = "snake_case")]
 pub enum AuditResult {
     /// The request was carried out.
     Done,
@@ -173,39 +191,18 @@ impl AuditEntry {
 
 impl AuditKind {
     /// All kinds.
-    pub const ALL: [AuditKind; 7] = [
-        AuditKind::Change,
-        AuditKind::Publish,
-        AuditKind::Trace,
-        AuditKind::Export,
-        AuditKind::Login,
-        AuditKind::Refusal,
-        AuditKind::Unauthenticated,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the name of the kind.
     pub fn name(self) -> &'static str {
-        match self {
-            AuditKind::Change => "change",
-            AuditKind::Publish => "publish",
-            AuditKind::Trace => "trace",
-            AuditKind::Export => "export",
-            AuditKind::Login => "login",
-            AuditKind::Refusal => "refusal",
-            AuditKind::Unauthenticated => "unauthenticated",
-        }
+        self.into()
     }
 }
 
 impl AuditResult {
     /// Returns the name of the result.
     pub fn name(self) -> &'static str {
-        match self {
-            AuditResult::Done => "done",
-            AuditResult::Failed => "failed",
-            AuditResult::Refused => "refused",
-            AuditResult::Unknown => "unknown",
-        }
+        self.into()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 /// The right that a request needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -24,9 +25,23 @@ pub enum Right {
 }
 
 /// The role of an operator. Each role has the rights of the roles before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    IntoStaticStr,
+    VariantArray,
+)]
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
+#[strum(serialize_all = "snake_case")]
 pub enum Role {
     /// Sees the cluster, the audit log, and the configuration without its secrets.
     Viewer,
@@ -47,8 +62,9 @@ pub struct OperatorRights {
 }
 
 /// The data that a caller without any credential may read.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[non_exhaustive]
+#[strum(serialize_all = "snake_case")]
 pub enum GuestAccess {
     /// Nodes, clients, topics and metrics.
     Read,
@@ -61,15 +77,11 @@ pub enum GuestAccess {
 
 impl Role {
     /// All roles.
-    pub const ALL: [Role; 3] = [Role::Viewer, Role::Publisher, Role::Admin];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the name of the role.
     pub fn name(self) -> &'static str {
-        match self {
-            Role::Viewer => "viewer",
-            Role::Publisher => "publisher",
-            Role::Admin => "admin",
-        }
+        self.into()
     }
 
     /// Returns the role with this name, in any letter case.
@@ -92,15 +104,11 @@ impl OperatorRights {
 
 impl GuestAccess {
     /// All values, the widest first.
-    pub const ALL: [GuestAccess; 3] = [GuestAccess::Read, GuestAccess::Metrics, GuestAccess::None];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the value as the setting `http_guests` has it.
     pub fn name(self) -> &'static str {
-        match self {
-            GuestAccess::Read => "read",
-            GuestAccess::Metrics => "metrics",
-            GuestAccess::None => "none",
-        }
+        self.into()
     }
 
     /// Returns whether guests have a right.

@@ -4,13 +4,15 @@ use std::fmt;
 use std::net::SocketAddr;
 
 use rumormq_mqtt::codec::packet::ReasonCode;
+use strum::{IntoStaticStr, VariantArray};
 
 use super::BrokerContext;
 use super::incidents::IncidentKind;
 use crate::broker::client::BrokerCloseReason;
 
 /// The reason why a connection of a client has ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum DisconnectReason {
     /// The client sent DISCONNECT.
     ByClient,
@@ -60,55 +62,11 @@ use DisconnectReason::*;
 
 impl DisconnectReason {
     /// Every reason.
-    pub const ALL: [DisconnectReason; 21] = [
-        ByClient,
-        ConnectionClosed,
-        NotConnected,
-        Refused,
-        KeepAliveTimeout,
-        TakenOver,
-        Kicked,
-        NotAuthorized,
-        TokenExpired,
-        CertificateRevoked,
-        Banned,
-        Disabled,
-        ExclusiveLost,
-        AckWait,
-        MalformedPacket,
-        ProtocolError,
-        PacketTooLarge,
-        QuotaExceeded,
-        InvalidMessage,
-        NotSupported,
-        ShuttingDown,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the value of the metric's `reason` label.
     pub fn label(self) -> &'static str {
-        match self {
-            ByClient => "by_client",
-            ConnectionClosed => "connection_closed",
-            NotConnected => "not_connected",
-            Refused => "refused",
-            KeepAliveTimeout => "keep_alive_timeout",
-            TakenOver => "taken_over",
-            Kicked => "kicked",
-            NotAuthorized => "not_authorized",
-            TokenExpired => "token_expired",
-            CertificateRevoked => "certificate_revoked",
-            Banned => "banned",
-            Disabled => "disabled",
-            ExclusiveLost => "exclusive_lost",
-            AckWait => "ack_wait",
-            MalformedPacket => "malformed_packet",
-            ProtocolError => "protocol_error",
-            PacketTooLarge => "packet_too_large",
-            QuotaExceeded => "quota_exceeded",
-            InvalidMessage => "invalid_message",
-            NotSupported => "not_supported",
-            ShuttingDown => "shutting_down",
-        }
+        self.into()
     }
 
     /// Returns the reason for a connection that another task has asked to end.

@@ -4,6 +4,7 @@ use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge, Opts, Registry};
 use rumormq_access::ConnectDenial;
 use rumormq_storage::backlog::LossReason;
+use strum::VariantNames;
 
 use super::disconnects::DisconnectReason;
 
@@ -240,7 +241,7 @@ impl BrokerMetrics {
             ),
             authentications: with(
                 with(authentications, &["accepted", "accepted_again"]),
-                &ConnectDenial::ALL.map(ConnectDenial::label),
+                ConnectDenial::VARIANTS,
             ),
             messages_received: by_qos(&received),
             messages_delivered: by_qos(&delivered),

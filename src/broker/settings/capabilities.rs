@@ -7,6 +7,7 @@ use std::time::Duration;
 use rumormq_access::Identity;
 use rumormq_mqtt::codec::packet::{Connect, PropertySet, Publish, QoS, ReasonCode, Subscribe, Will};
 use rumormq_mqtt::topic::{SubscriptionFilter, Topic};
+use strum::{IntoStaticStr, VariantArray};
 
 use crate::broker::naming::{ClientIdAndUsername, TopicTemplate};
 
@@ -41,8 +42,9 @@ pub struct Capabilities {
 }
 
 /// The copies of a message that matches several subscriptions of one client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[non_exhaustive]
+#[strum(serialize_all = "snake_case")]
 pub enum OverlappingSubscriptions {
     /// One copy, with all Subscription Identifiers.
     Once,
@@ -51,13 +53,10 @@ pub enum OverlappingSubscriptions {
 }
 
 impl OverlappingSubscriptions {
-    pub(crate) const ALL: [Self; 2] = [Self::Once, Self::Each];
+    pub(crate) const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Once => "once",
-            Self::Each => "each",
-        }
+        self.into()
     }
 }
 

@@ -4,14 +4,17 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use strum::IntoStaticStr;
 
 /// How long work must have run before operators see its progress. Its pace is known by then.
 const SHOW_WORK_PROGRESS_AFTER: Duration = Duration::from_secs(2);
 
 /// A kind of long work on many sessions, whose progress operators can see.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum LongWorkKind {
     /// A new keeper gets this node's sessions.
+    #[strum(serialize = "copy")]
     Replica,
     /// This node takes over the sessions in another node's replica.
     Takeover,
@@ -70,13 +73,7 @@ impl LongWork {
 impl LongWorkKind {
     /// Returns the name of this kind of work in the HTTP API.
     pub fn label(self) -> &'static str {
-        match self {
-            LongWorkKind::Replica => "copy",
-            LongWorkKind::Takeover => "takeover",
-            LongWorkKind::CatchUp => "catch_up",
-            LongWorkKind::Spread => "spread",
-            LongWorkKind::Drain => "drain",
-        }
+        self.into()
     }
 }
 

@@ -31,6 +31,7 @@ use std::time::Duration;
 
 use rumormq_gossip::{IncarnationId, NodeName};
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 pub use entry::{LinkEntries, PublishedLinkQuality, delay_within};
 pub use gauge::{LinkLivenessProof, LinkMeasurements, LinkQualityGauge};
@@ -39,7 +40,8 @@ pub use loss::{FAST, is_slow};
 pub use round_trips::{PROBE_ROUND_TRIP_RESOLUTION, UNMEASURED_PATH_ROUND_TRIP};
 
 /// The protocol under a link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum LinkTransport {
     /// TCP, which costs the least processor time.
     Tcp,
@@ -48,7 +50,8 @@ pub enum LinkTransport {
 }
 
 /// The transport that a node wants for its links.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum TransportChoice {
     /// TCP, and QUIC on a link that loses packets.
     #[default]
@@ -86,25 +89,17 @@ pub struct PathStatus {
 impl LinkTransport {
     /// Returns the name that operators see.
     pub fn name(self) -> &'static str {
-        match self {
-            LinkTransport::Tcp => "tcp",
-            LinkTransport::Quic => "quic",
-        }
+        self.into()
     }
 }
 
 impl TransportChoice {
     /// All values, in the order of the documentation.
-    pub const ALL: [TransportChoice; 3] =
-        [TransportChoice::Auto, TransportChoice::Tcp, TransportChoice::Quic];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the value as operators write it.
     pub fn name(self) -> &'static str {
-        match self {
-            TransportChoice::Auto => "auto",
-            TransportChoice::Tcp => "tcp",
-            TransportChoice::Quic => "quic",
-        }
+        self.into()
     }
 
     /// Returns the transport that the settings of a link's two ends force, if any. TCP wins over QUIC.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use rumormq_mqtt::topic::{Topic, TopicFilter};
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 /// The name of a site.
 pub type SiteName = Arc<str>;
@@ -38,7 +39,8 @@ pub struct SiteHandshakeSettings {
 }
 
 /// The nodes that SUBACK and PUBACK wait for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum WaitFor {
     /// The nodes of this node's own site.
     #[default]
@@ -85,13 +87,10 @@ impl SiteConfig {
 
 impl WaitFor {
     /// All values, in the order of the documentation.
-    pub const ALL: [WaitFor; 2] = [WaitFor::Site, WaitFor::Cluster];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the value as operators write it.
     pub fn name(self) -> &'static str {
-        match self {
-            WaitFor::Site => "site",
-            WaitFor::Cluster => "cluster",
-        }
+        self.into()
     }
 }

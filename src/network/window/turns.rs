@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
+use strum::{IntoStaticStr, VariantArray};
+
 use super::gathering::GatheringTime;
 use super::size::{FULL_WRITE_BYTES_MIN, PACKET_PAYLOAD_BYTES, WINDOW_BYTES_MAX, WindowSize};
 use crate::link_state::FAST;
@@ -24,7 +26,8 @@ const ANSWER_OVERDUE_AFTER: Duration = Duration::from_secs(1);
 const BACKGROUND_EXTRA_WAIT: Duration = Duration::from_secs(1);
 
 /// The kinds of traffic, in the order in which they get room.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum SendClass {
     /// Routes, claims, the questions of a CONNECT, and dials to nodes that seem to be there.
     Control,
@@ -40,23 +43,11 @@ pub enum SendClass {
 
 impl SendClass {
     /// All classes, in their order.
-    pub const ALL: [SendClass; 5] = [
-        SendClass::Control,
-        SendClass::Urgent,
-        SendClass::Messages,
-        SendClass::Replicas,
-        SendClass::Background,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the class's name in metrics.
     pub fn label(self) -> &'static str {
-        match self {
-            SendClass::Control => "control",
-            SendClass::Urgent => "urgent",
-            SendClass::Messages => "messages",
-            SendClass::Replicas => "replicas",
-            SendClass::Background => "background",
-        }
+        self.into()
     }
 }
 

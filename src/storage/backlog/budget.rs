@@ -1,6 +1,7 @@
 //! The memory and the disk that all backlogs of a node may take.
 
 use rumormq_machine::clock::InstantWallConverter;
+use strum::{IntoStaticStr, VariantArray};
 
 use super::{Backlog, BacklogEntry};
 pub use rumormq_machine::unit::UNLIMITED;
@@ -29,7 +30,8 @@ pub struct BacklogBudget {
 }
 
 /// The policy for a budget for backlogs that is used up, or a forward buffer that is full.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum Overflow {
     /// The oldest messages are dropped. Under a budget, they are those of the largest backlog: first of absent clients,
     /// then of slow ones, and last of nodes.
@@ -147,13 +149,10 @@ impl BacklogBudget {
 
 impl Overflow {
     /// All values, in the order of the documentation.
-    pub const ALL: [Overflow; 2] = [Overflow::DropOldest, Overflow::Refuse];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the value as operators write it.
     pub fn name(self) -> &'static str {
-        match self {
-            Overflow::DropOldest => "drop_oldest",
-            Overflow::Refuse => "refuse",
-        }
+        self.into()
     }
 }

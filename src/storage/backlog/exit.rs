@@ -1,6 +1,6 @@
 //! The one function that is told of each removal of acknowledged messages. It reports losses, and traces all removals.
 //!
-//! The log has these events under the target `rumormq_custody`:
+//! The log has these events under the target `rumormq::custody`:
 //!
 //! | event | level | fields |
 //! |---|---|---|
@@ -13,6 +13,7 @@ use std::fmt;
 
 use rumormq_mqtt::message::PublishId;
 use rumormq_mqtt::topic::SubscriptionFilter;
+use strum::IntoStaticStr;
 use tracing::Level;
 
 use super::{BlockStore, CountedPublishIds, LossReason};
@@ -33,7 +34,8 @@ pub enum BacklogRemovalReason {
 }
 
 /// The reason why messages are not owed to a receiver any more.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum NoLongerOwedReason {
     /// The Message Expiry Interval has passed.
     Expired,
@@ -100,10 +102,10 @@ impl BlockStore {
                 let certain = matches!(exit, BacklogRemovalReason::Loss(_));
                 self.losses.add((reason, certain), receiver.to_string(), publishes);
                 let (exit, reason) = ("loss", reason.label());
-                return tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, certain, kind, %receiver, messages, %publishes);
+                return tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, certain, kind, %receiver, messages, %publishes, "messages are lost");
             }
         };
-        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, kind, %receiver, messages, %publishes);
+        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, kind, %receiver, messages, %publishes, "messages leave their place");
     }
 }
 
@@ -114,7 +116,7 @@ pub fn trace_publish_identity(publish: PublishId, topic: &str, payload: &[u8]) {
     #[cold]
     fn trace(PublishId { origin, number }: PublishId, topic: &str, payload: &[u8]) {
         let crc32 = crc32fast::hash(payload);
-        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, publish = %format_args!("{origin:x}:{number}"), topic, crc32);
+        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, publish = %format_args!("{origin:x}:{number}"), topic, crc32, "a publish has its number");
     }
     if tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE) {
         trace(publish, topic, payload);
@@ -123,13 +125,7 @@ pub fn trace_publish_identity(publish: PublishId, topic: &str, payload: &[u8]) {
 
 impl NoLongerOwedReason {
     fn label(self) -> &'static str {
-        match self {
-            NoLongerOwedReason::Expired => "expired",
-            NoLongerOwedReason::SessionEnded => "session_ended",
-            NoLongerOwedReason::Unwanted => "unwanted",
-            NoLongerOwedReason::TooLarge => "too_large",
-            NoLongerOwedReason::Discarded => "discarded",
-        }
+        self.into()
     }
 }
 

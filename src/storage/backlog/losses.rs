@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use rumormq_machine::clock::InstantWallConverter;
 use serde::{Deserialize, Deserializer, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 use super::CountedPublishIds;
 
@@ -14,7 +15,8 @@ const LOSS_NAMED_RECEIVERS_MAX: usize = 16;
 const LOSS_RECEIVER_NAME_LEN_MAX: usize = 128;
 
 /// The reason why acknowledged messages are lost.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum LossReason {
     /// A budget of the node was used up.
     Budget,
@@ -148,41 +150,11 @@ struct LossLedger {
 
 impl LossReason {
     /// All reasons.
-    pub const ALL: [LossReason; 14] = [
-        LossReason::Budget,
-        LossReason::Limit,
-        LossReason::Abandoned,
-        LossReason::Damage,
-        LossReason::Bridge,
-        LossReason::NoMember,
-        LossReason::Downtime,
-        LossReason::Site,
-        LossReason::Session,
-        LossReason::Unjoined,
-        LossReason::OtherUser,
-        LossReason::Grant,
-        LossReason::Isolated,
-        LossReason::Power,
-    ];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the value of the `reason` label in metrics.
     pub fn label(self) -> &'static str {
-        match self {
-            LossReason::Budget => "budget",
-            LossReason::Limit => "limit",
-            LossReason::Abandoned => "abandoned",
-            LossReason::Damage => "damage",
-            LossReason::Bridge => "bridge",
-            LossReason::NoMember => "no_member",
-            LossReason::Downtime => "downtime",
-            LossReason::Site => "site",
-            LossReason::Session => "session",
-            LossReason::Unjoined => "unjoined",
-            LossReason::OtherUser => "other_user",
-            LossReason::Grant => "grant",
-            LossReason::Isolated => "isolated",
-            LossReason::Power => "power",
-        }
+        self.into()
     }
 
     /// Returns whether a possible loss with the reason of this label has at most the reported number of messages.

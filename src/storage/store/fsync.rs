@@ -1,5 +1,6 @@
 /// When changes in the data directory reach the disk.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum Fsync {
     /// Before clients get an acknowledgement, unless a second node has the changes. Then every 50 ms. A crash of one
     /// machine loses nothing that was acknowledged.
@@ -15,17 +16,14 @@ pub enum Fsync {
     Never,
 }
 
+use strum::{IntoStaticStr, VariantArray};
+
 impl Fsync {
     /// All values, in the order of the documentation.
-    pub const ALL: [Fsync; 4] = [Fsync::Auto, Fsync::Always, Fsync::Interval, Fsync::Never];
+    pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the value as operators write it.
     pub fn name(self) -> &'static str {
-        match self {
-            Fsync::Auto => "auto",
-            Fsync::Always => "always",
-            Fsync::Interval => "interval",
-            Fsync::Never => "never",
-        }
+        self.into()
     }
 }

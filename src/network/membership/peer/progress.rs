@@ -3,6 +3,8 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use strum::IntoStaticStr;
+
 use super::Peer;
 use crate::link_state::FAST;
 
@@ -13,7 +15,8 @@ const STREAM_PROGRESS_ACK_TIMEOUT: Duration = Duration::from_secs(30);
 const SLOW_PEER_LAGS_AFTER: Duration = Duration::from_millis(100);
 
 /// The reason why forwards to a live peer do not advance.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum ForwardStallReason {
     /// The first link of the path is busy with one long message.
     LongMessage,
@@ -26,11 +29,7 @@ pub enum ForwardStallReason {
 impl ForwardStallReason {
     /// Returns the name in the HTTP API.
     pub fn label(self) -> &'static str {
-        match self {
-            ForwardStallReason::LongMessage => "long_message",
-            ForwardStallReason::Blocked => "blocked",
-            ForwardStallReason::Unconfirmed => "unconfirmed",
-        }
+        self.into()
     }
 }
 
