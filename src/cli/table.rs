@@ -5,11 +5,13 @@ use std::fmt;
 use std::io::{IsTerminal, Write};
 
 use tabwriter::TabWriter;
+use unicode_truncate::UnicodeTruncateStr;
+use unicode_width::UnicodeWidthStr;
 
 /// Rows under headings. Columns are as wide as their content, or narrower if the terminal has less room.
 pub(super) struct TextTable {
     rows: Vec<Vec<String>>,
-    /// Longest line, in characters.
+    /// Longest line, in columns of the terminal.
     width: Option<usize>,
 }
 
@@ -38,8 +40,8 @@ impl TextTable {
 
     fn widths(&self) -> Vec<usize> {
         let columns = self.rows.iter().map(Vec::len).max().unwrap_or(0);
-        let length = |cell: &String| cell.chars().count();
-        let widest = |column| self.rows.iter().filter_map(|row| row.get(column)).map(length).max();
+        let widest =
+            |column: usize| self.rows.iter().filter_map(|row| row.get(column)).map(|it| it.width()).max();
         let mut widths: Vec<usize> = (0..columns).map(|column| widest(column).unwrap_or(0)).collect();
         let Some(limit) = self.width else { return widths };
         let mut excess = (widths.iter().sum::<usize>() + TABLE_COLUMN_GAP * columns.saturating_sub(1))
@@ -62,14 +64,19 @@ pub(super) fn terminal_width() -> Option<usize> {
     terminal_size::terminal_size_of(std::io::stdout()).map(|(width, _)| usize::from(width.0))
 }
 
-/// Replaces control characters, because texts chosen by clients must not move the reader's cursor.
+/// Returns whether a character can move the cursor, or reverse the rest of its line.
+fn is_control(character: char) -> bool {
+    character.is_control() || matches!(character, '\u{202A}'..='\u{202E}' | '\u{2066}'..='\u{2069}')
+}
+
+/// Replaces control characters, because texts chosen by clients must not change what else the reader sees.
 pub(super) fn printable(cell: &str) -> String {
-    cell.chars().map(|c| if c.is_control() { char::REPLACEMENT_CHARACTER } else { c }).collect()
+    cell.chars().map(|c| if is_control(c) { char::REPLACEMENT_CHARACTER } else { c }).collect()
 }
 
 /// Escapes the control characters of a text as JSON does, if standard output is a terminal. Line ends and tabs stay.
 pub(super) fn escape_controls_on_terminal(text: &str) -> Cow<'_, str> {
-    let is_unsafe = |it: char| it.is_control() && !matches!(it, '\n' | '\t');
+    let is_unsafe = |it: char| is_control(it) && !matches!(it, '\n' | '\t');
     match text.contains(is_unsafe) && std::io::stdout().is_terminal() {
         true => text
             .chars()
@@ -81,10 +88,7 @@ pub(super) fn escape_controls_on_terminal(text: &str) -> Cow<'_, str> {
 
 /// Cuts a text that is too long for its column.
 fn cut(cell: &str, width: usize) -> String {
-    if cell.chars().count() <= width {
-        return cell.to_owned();
-    }
-    cell.chars().take(width.saturating_sub(1)).chain(['…']).collect()
+    if cell.width() <= width { cell.to_owned() } else { format!("{}…", cell.unicode_truncate(width - 1).0) }
 }
 
 impl fmt::Display for TextTable {
@@ -124,6 +128,8 @@ mod tests {
         let mut table = TextTable::new(&["TOPIC", "N"]);
         table.push(vec!["厨房".to_owned(), "1".to_owned()]);
         assert_eq!(table.to_string(), "TOPIC  N\n厨房   1\n");
+        table.push(vec!["厨房".repeat(4), "2".to_owned()]);
+        assert_eq!(table.within(Some(12)).to_string(), "TOPIC      N\n厨房       1\n厨房厨房…  2\n");
     }
 
     #[test]
@@ -164,7 +170,7 @@ mod tests {
     #[test]
     fn control_characters_are_not_printed() {
         let mut table = TextTable::new(&["FILTER"]);
-        table.push(vec!["a\x1b[2Jb\n".to_owned()]);
-        assert_eq!(table.to_string(), "FILTER\na\u{fffd}[2Jb\u{fffd}\n");
+        table.push(vec!["a\x1b[2Jb\n\u{202E}".to_owned()]);
+        assert_eq!(table.to_string(), "FILTER\na\u{fffd}[2Jb\u{fffd}\u{fffd}\n");
     }
 }

@@ -9,7 +9,7 @@ use super::ask::{print, print_to_stderr};
 use crate::cli::client::{ApiClient, parse_api_response, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::moment::{format_utc_from_millis, moment};
-use crate::cli::table::TextTable;
+use crate::cli::table::{TextTable, terminal_width};
 
 /// Arguments of `rumormq audit`.
 #[derive(Debug, Args)]
@@ -49,7 +49,7 @@ impl AuditArgs {
         if self.client.json {
             return print(&serialize_api_response(&all)?);
         }
-        print(&table(&all.entries).to_string())?;
+        print(&table(&all.entries).within(terminal_width()).to_string())?;
         if all.next.is_some() {
             print_to_stderr(&format!(
                 "rumormq: these are the latest {} entries: --last N lists more",

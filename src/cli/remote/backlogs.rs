@@ -10,7 +10,7 @@ use super::ask::print;
 use super::slow::format_duration_ms;
 use crate::cli::client::{ApiClient, parse_api_response};
 use crate::cli::failure::CommandFailure;
-use crate::cli::table::TextTable;
+use crate::cli::table::{TextTable, terminal_width};
 
 /// The path of a node's backlogs.
 pub(super) const BACKLOGS_API_PATH: &str = "/api/v1/backlogs";
@@ -50,8 +50,9 @@ impl BacklogsArgs {
             return print(&budgets(&before).to_string());
         }
         std::thread::sleep(BACKLOG_RATE_SAMPLE_TIME);
-        let after = parse_api_response(&self.client.ask(BACKLOGS_API_PATH, &[])?)?;
-        print(&format!("{}\n{}", budgets(&after), table(&before.backlogs, &after.backlogs, began.elapsed())))
+        let after: BacklogsView = parse_api_response(&self.client.ask(BACKLOGS_API_PATH, &[])?)?;
+        let table = table(&before.backlogs, &after.backlogs, began.elapsed());
+        print(&format!("{}\n{}", budgets(&after), table.within(terminal_width())))
     }
 }
 

@@ -13,7 +13,7 @@ use super::ask::{print, print_to_stderr};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded};
 use crate::cli::failure::CommandFailure;
 use crate::cli::moment::{format_utc_from_micros, format_utc_from_millis, moment};
-use crate::cli::table::{TextTable, escape_controls_on_terminal, printable};
+use crate::cli::table::{TextTable, escape_controls_on_terminal, printable, terminal_width};
 
 const HISTORIES_API_PATH: &str = "/api/v1/histories";
 
@@ -161,7 +161,7 @@ impl HistoryArgs {
             let (bytes, readers) = (it.bytes.to_string(), it.readers.to_string());
             table.push(vec![it.name.clone(), filter, bytes, time(it.oldest_ms), time(it.newest_ms), readers]);
         }
-        print(&table.to_string())?;
+        print(&table.within(terminal_width()).to_string())?;
         for name in histories.iter().filter(|it| it.cut_by_budget).map(|it| &it.name) {
             print_to_stderr(&format!(
                 "rumormq: records of {name} end early, because a node is short of room: free disk space, raise backlog_disk, or set max_bytes"

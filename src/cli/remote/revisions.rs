@@ -8,7 +8,7 @@ use super::configuration::{ConfigChangeFlags, author_of, print_difference};
 use crate::cli::client::{ApiClient, parse_api_response, percent_encoded, serialize_api_response};
 use crate::cli::failure::CommandFailure;
 use crate::cli::moment::format_utc_from_millis;
-use crate::cli::table::TextTable;
+use crate::cli::table::{TextTable, terminal_width};
 
 pub(super) const REVISIONS_API_PATH: &str = "/api/v1/config/revisions";
 
@@ -66,7 +66,7 @@ impl RevisionsArgs {
             let time = format_utc_from_millis(it.at_ms - it.at_ms % 1000);
             table.push(vec![it.id.clone(), state.to_owned(), time, author_of(it), restores + &it.changes]);
         }
-        print(&table.to_string())
+        print(&table.within(terminal_width()).to_string())
     }
 }
 
