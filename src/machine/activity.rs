@@ -98,7 +98,7 @@ impl PeriodicWorkWatch {
 /// Reports that the periodic safety check (the sweep) has found work for `part` that no wake-up had signalled. In
 /// production the work is only late, but a simulation fails.
 pub fn report_missed_wakeup(part: &'static str) {
-    tracing::trace!(target: "rumormq::custody", machine = "sweep", state = part);
+    tracing::trace!(target: "rumormq::custody", machine = "sweep", state = part, "a new state");
 }
 
 #[cfg(test)]

@@ -141,7 +141,7 @@ impl PackedOfflineSessions {
     fn set_packed(&self, client: &Arc<Client>, is_asleep: bool) {
         if client.is_asleep.swap(is_asleep, Relaxed) != is_asleep {
             let state = if is_asleep { "asleep" } else { "woken" };
-            tracing::trace!(target: "rumormq::custody", machine = "session", state);
+            tracing::trace!(target: "rumormq::custody", machine = "session", state, "a new state");
             self.registry.upgrade().inspect(|registry| registry.update_unpacked_index(client));
         }
     }

@@ -67,7 +67,7 @@ impl OfflineMessageBundles {
             let readable =
                 decode_bundled_messages(bundle).fold(Vec::new(), |bytes, it| append_store_value(bytes, &it));
             let is_whole = readable == bundle;
-            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "restored");
+            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "restored", "a new state");
             self.stored.insert(decode_number_key(key)?, readable);
             is_whole.then_some(())
         })

@@ -446,7 +446,7 @@ impl PersistenceDriver {
         let keeper = self.saver.replica.as_ref().map(ReplicaSendWindow::state);
         let (former_disk, former) = std::mem::replace(&mut self.shown, (disk, keeper));
         if let Some(disk) = disk.filter(|disk| Some(disk.name()) != former_disk.map(DiskState::name)) {
-            tracing::trace!(target: "rumormq::custody", machine = "saver", state = disk.name());
+            tracing::trace!(target: "rumormq::custody", machine = "saver", state = disk.name(), "a new state");
             self.broker.storage.note_disk(disk == DiskState::Working);
             if let Some((writer, _)) = self.disk.as_ref().zip(former_disk) {
                 writer.log_state(disk);
@@ -464,7 +464,7 @@ impl PersistenceDriver {
         if keeper != former {
             self.broker.context.activity.note();
             let state = keeper.map_or("no keeper", ReplicaSyncState::name);
-            tracing::trace!(target: "rumormq::custody", machine = "saver", state);
+            tracing::trace!(target: "rumormq::custody", machine = "saver", state, "a new state");
             let is_awaited = keeper.is_some_and(ReplicaSyncState::is_awaited);
             if former.is_some_and(ReplicaSyncState::is_awaited) && !is_awaited && !self.has_ended {
                 // The keeper may continue the sessions in its replica, so these are ready for a merge.

@@ -122,7 +122,7 @@ impl UnknownLosses {
         let own = format!("{}{start}/{label}", UnknownLoss::PREFIX);
         let last = shown.iter().filter(|(_, it)| it.node == node).nth(NOTICES_PER_NODE_MAX - 1);
         let key = last.filter(|_| !shown.contains_key(&own)).map_or(own, |(key, _)| key.clone());
-        tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit = "unknown", reason = label, kind, receiver, messages = 0, notice = key);
+        tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit = "unknown", reason = label, kind, receiver, messages = 0, notice = key, "messages may be lost");
         shown.entry(key.clone()).or_insert_with(|| notice.clone()).join(notice);
         unshared.insert(key.clone(), shown[&key].clone());
     }

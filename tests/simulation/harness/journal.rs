@@ -1,4 +1,4 @@
-//! Reads the nodes' logs under the target `rumormq_custody`: the names of publishes, the exits by which messages leave
+//! Reads the nodes' logs under the target `rumormq::custody`: the names of publishes, the exits by which messages leave
 //! their places, and the states that state machines reach.
 
 use std::cell::RefCell;

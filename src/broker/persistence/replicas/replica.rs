@@ -374,7 +374,7 @@ impl HeldNodeReplica {
         let bundled: Vec<_> =
             bundle.into_iter().flat_map(decode_bundled_messages).filter(|it| it.session == session).collect();
         if !bundled.is_empty() {
-            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "taken over");
+            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "taken over", "a new state");
         }
         let single = self
             .values(SESSION_QUEUE_ENTRIES_TABLE, &key)

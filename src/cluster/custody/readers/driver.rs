@@ -218,7 +218,7 @@ impl CatchUpDriver {
         while let Some(origin) = self.origins.get_mut(&number) {
             let action = origin.reader.poll(received, may_ask, origin.round_trip, now);
             if std::mem::replace(&mut origin.state, origin.reader.state()) != origin.state {
-                tracing::trace!(target: "rumormq::custody", machine = "reader", state = origin.state, origin = number);
+                tracing::trace!(target: "rumormq::custody", machine = "reader", state = origin.state, origin = number, "a new state");
             }
             let (clients, gives_up) = match action {
                 None => return,

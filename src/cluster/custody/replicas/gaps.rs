@@ -141,7 +141,7 @@ impl Replicas {
         };
         for notice in self.sets.withdraw_unknown_losses(is_void, now) {
             tracing::info!("this node is back with its state, so the warning about its end is withdrawn");
-            tracing::debug!(target: "rumormq::custody", withdrawn = notice);
+            tracing::debug!(target: "rumormq::custody", withdrawn = notice, "a notice of a loss is withdrawn");
         }
     }
 

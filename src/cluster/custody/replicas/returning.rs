@@ -327,6 +327,6 @@ async fn run(replicas: Arc<Replicas>) {
         replicas.advance_lifecycle(|life| life.handle_round(&answers, outlook, now));
         replicas.context.activity.note();
         replicas.context.custody_news.notify();
-        tracing::trace!(target: "rumormq::custody", machine = "return", state = replicas.life.lock().state());
+        tracing::trace!(target: "rumormq::custody", machine = "return", state = replicas.life.lock().state(), "a new state");
     }
 }

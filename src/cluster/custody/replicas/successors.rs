@@ -139,7 +139,7 @@ fn unneeded_origins_after_round(
         Some(needed) if needed.is_disjoint(kept) => "quiet",
         Some(_) => "needed",
     };
-    tracing::trace!(target: "rumormq::custody", machine, state);
+    tracing::trace!(target: "rumormq::custody", machine, state, "a new state");
     unneeded
 }
 

@@ -58,7 +58,7 @@ impl Replicas {
             self.context.host.note_unfollowed(replica.id);
         }
         tracing::info!(waited = ?clock::since(began), "the process has stood still, and has asked its peers before it reads from clients again");
-        tracing::trace!(target: "rumormq::custody", machine = "pulse", state = "woken");
+        tracing::trace!(target: "rumormq::custody", machine = "pulse", state = "woken", "a new state");
         !waking.is_overdue(clock::now())
     }
 }

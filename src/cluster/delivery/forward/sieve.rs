@@ -97,7 +97,7 @@ impl ForwardStreams {
                     UnroutedForwardFilter::Closed
                 }
             };
-            tracing::trace!(target: "rumormq::custody", machine = "sieve", state = ?sieve);
+            tracing::trace!(target: "rumormq::custody", machine = "sieve", state = ?sieve, "a new state");
             if let UnroutedForwardFilter::Off = sieve {
                 set(None);
             }
