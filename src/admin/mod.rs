@@ -38,8 +38,6 @@ pub use page::{
     ClientsQuery, DEFAULT_LIMIT, MAX_LIMIT, PageRange, RetainedQuery, RoutesQuery, SlowQuery,
     SubscriptionsQuery,
 };
-/// The name of [`PageRange`] in earlier releases.
-pub type Part = PageRange;
 pub(crate) use question::serve_questions;
 pub(crate) use server::RunningHttpServer;
 pub use view::{DrainStage, DrainView, ForgetRefused, LeaveRefused, LeaveRequest};

@@ -15,26 +15,17 @@ pub const WAITING_JOB_TICK_EVERY: Duration = Duration::from_millis(500);
 
 /// A signal that some state has changed. It does not say how: a task that it wakes reads the state again.
 #[derive(Debug, Default)]
-pub struct ChangeSignal {
-    unseen: Notify,
-    subscribers: watch::Sender<()>,
-}
+pub struct ChangeSignal(watch::Sender<()>);
 
 impl ChangeSignal {
     /// Wakes the waiting tasks. Call this after the change, or under the lock that guards it.
     pub fn note(&self) {
-        self.unseen.notify_one();
-        self.subscribers.send_replace(());
-    }
-
-    /// Waits for a change since this method last returned. Only one task may call it; other tasks subscribe.
-    pub async fn next(&self) {
-        self.unseen.notified().await;
+        self.0.send_replace(());
     }
 
     /// Returns a receiver of all changes from now on. Subscribe first, and then read the state.
     pub fn subscribe(&self) -> watch::Receiver<()> {
-        self.subscribers.subscribe()
+        self.0.subscribe()
     }
 }
 

@@ -197,11 +197,6 @@ impl PortableMessage {
         (message.topic(), serde_bytes::Bytes::new(payload), qos, retain, properties, remaining_ms, publish)
     }
 
-    /// Returns the identifier of the publish, if copies went to other nodes.
-    pub fn publish(&self) -> Option<PublishId> {
-        self.publish
-    }
-
     /// Returns the topic of the publish.
     pub fn topic(&self) -> &str {
         &self.topic

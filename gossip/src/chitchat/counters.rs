@@ -9,7 +9,6 @@ pub struct GossipCounters {
     rejected: Rejections,
     incoming: Sizes,
     outgoing: Sizes,
-    send_dropped: AtomicU64,
     members_refused: AtomicU64,
     restarts: AtomicU64,
 }
@@ -30,12 +29,6 @@ impl GossipCounters {
         &self.outgoing
     }
 
-    /// Returns the number of datagrams that the socket did not accept, because its buffer was full or no route led to
-    /// the destination.
-    pub fn send_dropped(&self) -> u64 {
-        self.send_dropped.load(Ordering::Relaxed)
-    }
-
     /// Returns how often a member was mentioned that is not admitted, because the cluster is full or the member's name
     /// is invalid.
     pub fn members_refused(&self) -> u64 {
@@ -53,10 +46,6 @@ impl GossipCounters {
 
     pub(super) fn sent(&self, len: usize) {
         self.outgoing.count_one(len);
-    }
-
-    pub(super) fn count_send_failure(&self) {
-        self.send_dropped.fetch_add(1, Ordering::Relaxed);
     }
 
     pub(super) fn refused(&self, members: u64) {

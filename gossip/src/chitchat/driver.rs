@@ -381,7 +381,6 @@ impl MembershipDriver {
                 codec.encode(message, |datagram| match self.config.socket.try_send_to(datagram, to) {
                     Ok(()) => counters.sent(datagram.len()),
                     Err(error) => {
-                        counters.count_send_failure();
                         tracing::debug!(%to, %error, "a gossip datagram was not sent");
                     }
                 })

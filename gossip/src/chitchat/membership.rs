@@ -246,11 +246,6 @@ impl Membership {
         }
     }
 
-    /// Handles a round trip on a link.
-    pub fn handle_round_trip(&self, took: Duration) {
-        self.shared.detector().handle_round_trip(took, now());
-    }
-
     /// Handles a round trip on the link to a member.
     pub fn handle_member_round_trip(&self, member: &IncarnationId, took: Duration) {
         let (member, mut detector) = (MemberId::of(member), self.shared.detector());

@@ -48,11 +48,6 @@ impl PublishSet {
         self.0.values().all(RoaringTreemap::is_empty)
     }
 
-    /// Returns the number of publishes.
-    pub fn count(&self) -> u64 {
-        self.0.values().map(RoaringTreemap::len).sum()
-    }
-
     /// Returns all publishes.
     pub fn iter(&self) -> impl Iterator<Item = PublishId> {
         self.0
