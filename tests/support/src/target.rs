@@ -2,9 +2,10 @@
 
 use std::path::PathBuf;
 
-/// Returns the command that was built with the running test program.
+/// Returns the command that runs nodes: the one in `NODE_BINARY`, or else the one that was built with the test program.
 pub fn command() -> String {
-    profile_directory().join("rumormq").to_str().expect("text").to_owned()
+    let built = || profile_directory().join("rumormq").to_str().expect("text").to_owned();
+    std::env::var("NODE_BINARY").unwrap_or_else(|_| built())
 }
 
 /// Returns the directory that test programs know as `CARGO_TARGET_TMPDIR`.
