@@ -6,9 +6,10 @@ use rumormq_network::setup::LinkTls;
 
 use super::StartError;
 use super::listeners::TlsByListener;
+use crate::bridge;
 use crate::broker::Broker;
 use crate::config::{Config, ConfigError, Origin};
-use crate::{bridge, sink};
+use crate::sink;
 
 /// Reads the certificates, keys and passwords that a valid configuration names. Returns the errors that would keep a
 /// node from starting.
