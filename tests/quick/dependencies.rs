@@ -22,7 +22,7 @@ const LICENCES: [&str; 11] = [
 
 /// Crates in several versions, by the crate that needs the old one. A new one needs a reason: it costs time to build
 /// and bytes in the program.
-const SEVERAL_VERSIONS: [(&str, &[&str]); 9] = [
+const SEVERAL_VERSIONS: [(&str, &[&str]); 10] = [
     ("ring", &["getrandom"]),
     ("hyper and parking_lot", &["smallvec"]),
     ("mdns-sd", &["if-addrs"]),
@@ -48,6 +48,7 @@ const SEVERAL_VERSIONS: [(&str, &[&str]); 9] = [
     ),
     ("tokio-postgres-rustls", &["const-oid", "der", "der_derive", "spki", "x509-cert"]),
     ("prometheus", &["linux-raw-sys", "lock_api", "parking_lot", "parking_lot_core", "rustix"]),
+    ("ratatui", &["unicode-truncate"]),
     ("derive macros", &["syn"]),
 ];
 
