@@ -124,7 +124,7 @@ impl Judge<'_> {
                 Kind::Up => (QUEUE_GROUP, &queue_workers),
                 Kind::Order { .. } if !history.end.dead_letters.contains(&id) => (ORDERS, &flawed),
                 Kind::Order { is_bad: false } => {
-                    self.find(Broken::Condemned, flawed[0], history.message(id, flawed[0]));
+                    self.find_about(id, Broken::Condemned, flawed[0], history.message(id, flawed[0]));
                     continue;
                 }
                 _ => continue,
@@ -222,7 +222,7 @@ impl Judge<'_> {
 
     fn find_lost(&mut self, id: MessageId, device: DeviceId) {
         let exits: String = self.exits.with(&self.history.payload(id)).map(|it| format!("; {it}")).collect();
-        self.find(Broken::Lost, device, format!("{}{exits}", self.history.message(id, device)));
+        self.find_about(id, Broken::Lost, device, format!("{}{exits}", self.history.message(id, device)));
     }
 
     /// Returns whether a message may have been destroyed with a node or a session, and that is reported.

@@ -453,7 +453,9 @@ impl<'a> Excuses<'a> {
     pub fn is_down_for_clients(&self, node: HostId, asked: Millis, ended: Millis) -> bool {
         let mut own = self.history.incidents.iter().filter(|it| it.node == node && it.time.start <= ended);
         own.any(|it| match it.fault {
-            Fault::Pause | Fault::Unplug => it.time.end > asked && ended < it.time.end + KEEP_ALIVE_MAX,
+            Fault::Pause | Fault::Stutter | Fault::Unplug => {
+                it.time.end > asked && ended < it.time.end + KEEP_ALIVE_MAX
+            }
             fault => fault.ends_process() && it.ended.is_none_or(|at| at >= asked),
         })
     }
@@ -494,7 +496,7 @@ impl<'a> Excuses<'a> {
             // A node that wakes up learns of takeovers first, from the nodes of its site that it reaches.
             let is_unaware = || self.history.layout.is_some() || self.history.has_company(it);
             it.node == node
-                && (it.fault == Fault::Pause && is_unaware()
+                && (it.fault.suspends() && is_unaware()
                     || it.fault == Fault::Unplug
                     // A node that starts gets to its connections when it is ready.
                     || it.fault.ends_process())
@@ -504,10 +506,11 @@ impl<'a> Excuses<'a> {
             .any(|it| overlap(&it.time, &(sent..sent + self.history.notice)) && later < it.time.end + REPEAT)
     }
 
-    /// Returns whether a node may have refused publishes in this time, because its disk was full or failed.
+    /// Returns whether a node may have refused publishes in this time, because its disk was full, failed or hung.
     pub fn is_full(&self, node: HostId, time: &Range<Millis>) -> bool {
-        let is_full =
-            |it: &&Incident| it.node == node && matches!(it.fault, Fault::FullDisk | Fault::FailingSyncs);
+        let is_full = |it: &&Incident| {
+            it.node == node && matches!(it.fault, Fault::FullDisk | Fault::FailingSyncs | Fault::HangingDisk)
+        };
         self.history
             .incidents
             .iter()

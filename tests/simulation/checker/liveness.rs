@@ -88,7 +88,7 @@ impl Judge<'_> {
         let history = self.history;
         for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.answered.is_none()) {
             if message.sent.last().is_some_and(|(_, on)| history.connections[*on].ended.is_none()) {
-                self.find(Broken::Unanswered, message.from, history.message(id, message.from));
+                self.find_about(id, Broken::Unanswered, message.from, history.message(id, message.from));
             }
         }
     }

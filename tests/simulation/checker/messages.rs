@@ -13,6 +13,7 @@ use crate::harness::boxes::BALANCER;
 use crate::harness::device::Habit;
 use crate::harness::features::Feature;
 use crate::harness::history::{DeviceId, End, Kind, MessageId};
+use crate::harness::operator::Fault;
 use crate::harness::world::Millis;
 
 /// The time by which an expiry may be late, because each node on the way counts whole seconds.
@@ -38,7 +39,7 @@ impl Judge<'_> {
                         DestroyedReplica => self.excuses.may_revert(device, &(changed..changed + 1)),
                         Imported => history.imports.iter().any(|at| (changed..sent).contains(at) && self.excuses.is_reported_session(device, &(changed..*at))),
                     }) {
-                        self.find(Broken::Subscription, device, text());
+                        self.find_about(id, Broken::Subscription, device, text());
                     }
                     continue;
                 }
@@ -78,10 +79,11 @@ impl Judge<'_> {
                 *before = (first, id).max(*before);
             }
             if is_doubled {
-                self.find(Broken::Doubled, device, text());
+                self.find_about(id, Broken::Doubled, device, text());
             }
             if is_reordered {
-                self.find(
+                self.find_about(
+                    id,
                     Broken::Reordered,
                     device,
                     format!("{} before {}", text(), history.message(overtaken, device)),
@@ -139,10 +141,9 @@ impl Judge<'_> {
                         .filter(|it| history.parts(it, origin, visit.node) || has_moved && it.fault.parts());
                     !held.is_empty()
                         && faults.any(|it| {
-                            overlap(
-                                &(it.time.start..it.ended.unwrap_or(it.time.start) + history.notice),
-                                &held,
-                            )
+                            // A node that stutters loses contact again and again.
+                            let last = if it.fault == Fault::Stutter { it.time.end } else { it.time.start };
+                            overlap(&(it.time.start..it.ended.unwrap_or(last) + history.notice), &held)
                         })
                 })
             };
@@ -161,7 +162,7 @@ impl Judge<'_> {
                     history.message(id, to),
                     history.connections[arrivals[0].1].device
                 );
-                self.find(Broken::Doubled, to, text);
+                self.find_about(id, Broken::Doubled, to, text);
             }
         }
     }
@@ -197,7 +198,8 @@ impl Judge<'_> {
                     NoCommonTime => self.excuses.is_skewed(&time),
                 })
             {
-                self.find(
+                self.find_about(
+                    id,
                     Broken::Outdated,
                     device,
                     format!("{} after {secs} s", history.message(id, device)),
@@ -219,7 +221,7 @@ impl Judge<'_> {
                     _ => false,
                 };
                 if is_leaked {
-                    self.find(Broken::Leaked, device, history.message(id, device));
+                    self.find_about(id, Broken::Leaked, device, history.message(id, device));
                 }
             }
         }

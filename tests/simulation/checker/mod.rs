@@ -7,6 +7,7 @@ mod balance;
 mod controls;
 mod destruction;
 mod excuses;
+mod life;
 mod liveness;
 mod messages;
 mod reach;
@@ -19,7 +20,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use crate::harness::device::Habit;
-use crate::harness::history::{DeviceId, History};
+use crate::harness::history::{DeviceId, History, MessageId};
 use balance::Exits;
 use excuses::Excuses;
 pub use reach::NEW_LINE;
@@ -85,6 +86,7 @@ pub struct Finding {
     pub broken: Broken,
     /// The device that has noticed it.
     pub device: Option<DeviceId>,
+    pub message: Option<MessageId>,
     pub text: String,
 }
 
@@ -99,13 +101,19 @@ struct Judge<'a> {
 
 impl Judge<'_> {
     fn find(&mut self, broken: Broken, device: DeviceId, text: String) {
-        self.findings.push(Finding { broken, device: Some(device), text });
+        self.findings.push(Finding { broken, device: Some(device), message: None, text });
+    }
+
+    /// Like [`Judge::find`], for a finding about one message.
+    fn find_about(&mut self, message: MessageId, broken: Broken, device: DeviceId, text: String) {
+        self.findings.push(Finding { broken, device: Some(device), message: Some(message), text });
     }
 
     /// Judges what the nodes show at the end.
     fn end_state(&mut self) {
         let history = self.history;
-        let mut find = |broken, text| self.findings.push(Finding { broken, device: None, text });
+        let mut find =
+            |broken, text| self.findings.push(Finding { broken, device: None, message: None, text });
         history
             .end
             .apart
@@ -158,7 +166,9 @@ fn judge(history: &History, tally: Tally) -> (Vec<Finding>, Tally) {
         }
         // Twins take one session from each other, a slow or flawed worker does not keep its connection, and the faults
         // of boxes are no incidents.
-        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Flawed(_)) && !habit.is_remote() {
+        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Flawed(_) | Habit::Absent)
+            && !habit.is_remote()
+        {
             judge.connections(device);
         }
         if !habit.is_guest() {
@@ -180,7 +190,7 @@ fn judge(history: &History, tally: Tally) -> (Vec<Finding>, Tally) {
     (judge.findings, judge.tally)
 }
 
-/// Returns some findings of each kind, and the connections of the first device among them.
+/// Returns some findings of each kind, and the life of the message or the session of the first.
 pub fn report(history: &History, findings: &[Finding]) -> String {
     let mut kinds: BTreeMap<Broken, Vec<&Finding>> = BTreeMap::new();
     findings.iter().for_each(|finding| kinds.entry(finding.broken).or_default().push(finding));
@@ -191,9 +201,5 @@ pub fn report(history: &History, findings: &[Finding]) -> String {
             let _ = writeln!(report, "  {}", finding.text);
         }
     }
-    let device = kinds.values().find_map(|findings| findings[0].device);
-    for (id, _) in device.into_iter().flat_map(|device| history.connections_of(device)) {
-        let _ = writeln!(report, "{}", history.connection(id));
-    }
-    report
+    report + &kinds.values().next().map_or(String::new(), |findings| life::life(history, findings[0]))
 }

@@ -24,7 +24,10 @@ pub fn is_apart(incident: &Incident) -> bool {
         return false;
     }
     incident.is_relay
-        || matches!(incident.fault, Cut | CutSite | Unplug | CutFrom(_) | Pause | Readdress | Split(_))
+        || matches!(
+            incident.fault,
+            Cut | CutSite | Unplug | CutFrom(_) | Pause | Stutter | Readdress | Split(_)
+        )
 }
 
 /// Returns whether the node starts without any state after this fault.
@@ -43,7 +46,7 @@ impl History {
     /// Returns the end of the pause or the broken cable that a node has at this time, or else this time.
     pub(super) fn runs_again(&self, node: HostId, at: Millis) -> Millis {
         let own = self.incidents.iter().filter(|it| it.node == node && it.time.contains(&at));
-        own.filter(|it| matches!(it.fault, Fault::Pause | Fault::Unplug))
+        own.filter(|it| matches!(it.fault, Fault::Pause | Fault::Stutter | Fault::Unplug))
             .map(|it| it.time.end)
             .fold(at, Millis::max)
     }
@@ -59,7 +62,7 @@ impl History {
         let is_between = |partner: HostId| [(node, partner), (partner, node)].contains(&(one, other));
         let is_relayed = self.site_of(one) != self.site_of(other) || self.has(Feature::Mesh);
         match incident.fault {
-            fault if one == other => node == one && (fault.ends_process() || fault == Fault::Pause),
+            fault if one == other => node == one && (fault.ends_process() || fault.suspends()),
             _ if incident.is_relay => true,
             // The node may be on the way between the two.
             fault if is_relayed => fault.ends_process() || is_apart(incident),
@@ -96,7 +99,7 @@ impl History {
             {
                 true
             }
-            Fault::Pause | Fault::Unplug | Fault::CutFrom(_) => !is_alone,
+            Fault::Pause | Fault::Stutter | Fault::Unplug | Fault::CutFrom(_) => !is_alone,
             fault if fault.ends_process() => !is_alone,
             _ => is_apart(incident),
         }

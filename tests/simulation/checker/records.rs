@@ -51,7 +51,7 @@ impl Judge<'_> {
             if let Some(later) = overtaker {
                 let text =
                     format!("{} before {}", history.message(later, reader), history.message(id, reader));
-                self.find(Broken::Reordered, reader, text);
+                self.find_about(id, Broken::Reordered, reader, text);
             }
         }
     }

@@ -57,7 +57,8 @@ impl Judge<'_> {
                     Imported => !history.imports.is_empty() && (sent..loss.at).contains(&history.snapshots_taken),
                     OldDirectory => excuses.may_be_restored(&(sent..loss.at)),
                 }) {
-                    self.find(
+                    self.find_about(
+                        id,
                         Broken::FalseAlarm,
                         message.from,
                         format!("{loss}: {}", history.message(id, message.from)),
@@ -81,7 +82,9 @@ impl Judge<'_> {
                 let undetected = lost.time.start..lost.time.start + history.notice;
                 let has_missed_it = match it.fault {
                     Fault::Kill => undetected.contains(&it.time.start),
-                    Fault::Pause => it.time.start < undetected.end && undetected.start <= it.time.end,
+                    Fault::Pause | Fault::Stutter => {
+                        it.time.start < undetected.end && undetected.start <= it.time.end
+                    }
                     _ => false,
                 };
                 has_missed_it
@@ -140,6 +143,7 @@ impl Judge<'_> {
         self.findings.extend(texts.into_iter().map(|text| Finding {
             broken: Broken::Announced,
             device: None,
+            message: None,
             text,
         }));
     }

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use rumormq::codec::packet::QoS;
+
 use super::excuses::TAKEOVER;
 use super::reach::is_apart;
 use super::tally::is_unexcused;
@@ -51,6 +53,7 @@ impl Judge<'_> {
         let has_will = || {
             history.faults_in(asked..ended + 1).filter(|it| history.isolates(it, node)).any(|it| {
                 history.wills.iter().any(|(_, of)| *of == id)
+                    || history.announcement_qos(device).1 == QoS::AtMostOnce
                     || it.time.start + TAKEOVER <= ended.min(it.time.end + history.notice)
                     || excuses.may_forget(0, &(it.time.start..Millis::MAX))
                         && history.lasting(it).end + WILL_MAX > ended
@@ -91,10 +94,11 @@ impl Judge<'_> {
         for (id, connection) in all.filter(|(_, it)| !history.devices[it.device].is_guest()) {
             let times: Vec<Millis> =
                 history.wills.iter().filter(|(_, of)| *of == id).map(|(at, _)| *at).collect();
+            let (_, qos) = history.announcement_qos(connection.device);
             let faults = [
-                (Broken::SecondWill, self.is_will_doubled(connection, &times)),
+                (Broken::SecondWill, qos == QoS::ExactlyOnce && self.is_will_doubled(connection, &times)),
                 (Broken::FalseWill, self.is_will_false(connection, &times)),
-                (Broken::MissingWill, self.is_will_missing(id, &times)),
+                (Broken::MissingWill, qos != QoS::AtMostOnce && self.is_will_missing(id, &times)),
             ];
             if let Some((broken, _)) = faults.into_iter().find(|it| it.1) {
                 let times: Vec<_> = times.iter().map(|at| Seconds(*at).to_string()).collect();
@@ -172,11 +176,15 @@ impl Judge<'_> {
     pub(super) fn last_values(&mut self) {
         let history = self.history;
         for ((device, topic), last) in &history.last_values {
-            let node = history.connections_of(*device).last().expect("it has got a message").1.node;
+            let (_, &Connection { node, opened, .. }) =
+                history.connections_of(*device).last().expect("it has got a message");
             let Some(retained) = history.retained.get(&node).and_then(|all| all.get(topic)) else { continue };
+            let (state, of) = retained.split_once(' ').expect("a birth or a will");
+            let announced = &history.connections[of.parse::<ConnectionId>().expect("a connection")];
+            let (birth_qos, will_qos) = history.announcement_qos(announced.device);
+            let was_offline = opened.is_some_and(|(at, _)| announced.asked < at);
             if is_unexcused!(self.tally, LastValue, retained != last, {
-                // Wills have QoS 2.
-                NoCorrection => retained.starts_with("offline"),
+                NoCorrection => if state == "offline" { will_qos == QoS::ExactlyOnce } else { birth_qos == QoS::AtMostOnce && was_offline },
                 ReportedByName => self.exits.is_lost_for(retained, *device),
             }) {
                 let text = format!("d{device} has {last:?} for {topic}, and n{node} {retained:?}");

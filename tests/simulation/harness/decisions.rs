@@ -2,6 +2,7 @@
 
 use rumormq::admin::view::{BackupList, BackupPage};
 use rumormq::broker::{ClusterConfigRevision, UserEdit};
+use serde::{Deserialize, Serialize};
 
 use crate::harness::nodes::Nodes;
 use crate::harness::world::{HostId, Millis};
@@ -12,7 +13,7 @@ const MISTAKES: [&str; 2] = [
     "[[queue]]\nname = 'orders'\nfilter = 'orders'\nack_wait = '3s'\nmax_age = '1s'\n",
 ];
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
     /// Adds a table of its own to the configuration.
     AddTable,

@@ -21,13 +21,18 @@ use crate::harness::features::Feature;
 use crate::harness::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
 use crate::harness::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
 use crate::harness::nodes::FAR_BROKER;
+use crate::harness::scenario::HABITS;
 use crate::harness::world::{self, HostId, Millis};
 use crate::scenarios::histories::{EARLIEST, GAP};
 
 /// The time between the end of a connection and the next attempt.
 const RECONNECT: Millis = 300;
+/// The first and the longest such time of a [library](Feature::Libraries).
+const LIBRARY_RECONNECT: (Millis, Millis) = (1_000, 16_000);
 /// The time that a slow device takes for a message.
 const SLOW: Millis = 250;
+/// The shortest and the longest time between the publishes of a burst.
+const BURST_PAUSE: (Millis, Millis) = (10, 100);
 /// The most publishes that wait for their acknowledgement.
 const UNFINISHED_MAX: usize = 10;
 /// The time that the worker with a clean session takes for a task.
@@ -79,6 +84,8 @@ pub enum Habit {
     Reader(Reader),
     /// It is steady, on the other side of the bridge.
     Bridged,
+    /// It never connects.
+    Absent,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -122,6 +129,7 @@ impl Habit {
                 | Habit::Flawed(_)
                 | Habit::Reader(_)
                 | Habit::Bridged
+                | Habit::Absent
         )
     }
 
@@ -164,6 +172,8 @@ pub struct Plant {
     pub nodes: Vec<HostId>,
     /// The sites that are cut off, once for each fault.
     pub cut_sites: Vec<usize>,
+    /// The nodes that get too little of their processors.
+    pub starved: BTreeSet<HostId>,
     /// The number of bulky messages.
     pub bulky: usize,
     /// The nodes that have acknowledged a publish since the operator has emptied this.
@@ -177,6 +187,8 @@ pub struct Device {
     random: Random,
     /// The current connection, or the last one.
     connection: ConnectionId,
+    /// The attempts and connections that were lost since the last CONNACK. Only a library counts them.
+    losses: u32,
     last_packet: u16,
     /// Its publishes that are not complete, oldest first. There is no message after PUBREC.
     unfinished: Vec<(PacketId, Option<MessageId>)>,
@@ -201,6 +213,7 @@ impl Device {
             plant,
             random: Random::of(seed, 100 + id as u64),
             connection: 0,
+            losses: 0,
             last_packet: 0,
             unfinished: Vec::new(),
             unreleased: BTreeSet::new(),
@@ -227,7 +240,12 @@ impl Device {
                 Habit::Forgotten => Millis::MAX,
                 _ => now(),
             };
-            sleep(Duration::from_millis(RECONNECT)).await;
+            let mut pause = RECONNECT;
+            if end == End::Lost && self.plant.lock().history.has(Feature::Libraries) {
+                pause = (LIBRARY_RECONNECT.0 << self.losses.min(8)).min(LIBRARY_RECONNECT.1);
+                self.losses += 1;
+            }
+            sleep(Duration::from_millis(pause)).await;
             while now() < back && self.stage() == Stage::Working {
                 sleep(Duration::from_secs(1)).await;
             }
@@ -248,10 +266,13 @@ impl Device {
             {
                 nodes.retain(|node| layout.site_of(*node) == self.id % layout.sites);
             }
+            let last =
+                history.connections.get(self.connection).map(|it| it.node).filter(|it| nodes.contains(it));
             let node = match self.habit {
                 Habit::Boxed => box_of(self.id).0,
                 Habit::Bridged => FAR_BROKER,
                 Habit::Reader(Reader::Steady) if !self.is_subscribed => nodes[0],
+                _ if let Some(last) = last.filter(|_| self.losses == 1) => last,
                 _ => *self.random.one_of(&nodes),
             };
             self.connection = plant.history.connections.len();
@@ -279,7 +300,9 @@ impl Device {
         // In the calm phase, the checker decides what is too late.
         let notice = self.plant.lock().history.notice;
         let patience = notice * if self.stage() == Stage::Calm { 20 } else { 2 };
-        let (mut connection, is_present) = Connection::open_within(node, login, patience).await?;
+        let (_, will_qos) = self.plant.lock().history.announcement_qos(self.id);
+        let (mut connection, is_present) = Connection::open_within(node, login, will_qos, patience).await?;
+        self.losses = 0;
         self.record(|connection| connection.opened = Some((now(), is_present)));
         self.resume(&mut connection, is_present).await?;
         let end = self.work(&mut connection).await?;
@@ -349,14 +372,17 @@ impl Device {
         if self.habit.is_guest() {
             return Ok(());
         }
-        self.publish(connection, Kind::Online(self.connection), QoS::AtLeastOnce).await
+        let (qos, _) = self.plant.lock().history.announcement_qos(self.id);
+        self.publish(connection, Kind::Online(self.connection), qos).await
     }
 
     async fn work(&mut self, connection: &mut Connection) -> io::Result<End> {
         let keep_alive = Duration::from_secs(KEEP_ALIVE_SECS.into());
+        let is_restless = self.plant.lock().history.has(Feature::RealMachines);
         let leaves = match self.habit {
+            Habit::Moving if is_restless => now() + self.between(1_000, 8_000),
             Habit::Steady | Habit::Slow | Habit::Transient | Habit::Boxed | Habit::Flawed(_) => Millis::MAX,
-            Habit::Reader(Reader::Steady | Reader::Late) | Habit::Bridged => Millis::MAX,
+            Habit::Reader(Reader::Steady | Reader::Late) | Habit::Bridged | Habit::Absent => Millis::MAX,
             Habit::Reader(Reader::Moving) => now() + self.between(3_000, 15_000),
             Habit::Forgotten => now() + 1_000,
             Habit::Moving | Habit::Worker => now() + self.between(5_000, 50_000),
@@ -373,7 +399,8 @@ impl Device {
                     continue;
                 }
             }
-            next = Instant::now() + Duration::from_millis(self.between(50, 3_000));
+            let (shortest, longest) = if self.has_burst() { BURST_PAUSE } else { (50, 3_000) };
+            next = Instant::now() + Duration::from_millis(self.between(shortest, longest));
             if heard.elapsed() > keep_alive * 3 / 2 {
                 return Ok(End::Lost);
             }
@@ -397,6 +424,11 @@ impl Device {
                     self.publish(connection, Kind::Up, QoS::AtLeastOnce).await?
                 }
                 _ if self.habit.is_guest() => {}
+                Stage::Working if self.has_burst() && self.unfinished.len() < UNFINISHED_MAX => {
+                    let moving = self.plant.lock().history.devices_with(Habit::Moving);
+                    let kind = Kind::Direct(*self.random.one_of(&[&moving[..], &[0]].concat()));
+                    self.publish(connection, kind, QoS::ExactlyOnce).await?
+                }
                 Stage::Working | Stage::Calm if self.unfinished.len() < UNFINISHED_MAX => {
                     self.act(connection).await?
                 }
@@ -409,6 +441,11 @@ impl Device {
         }
     }
 
+    /// Returns whether the device publishes fast now. Real machines are starved while they have work.
+    fn has_burst(&self) -> bool {
+        self.habit == Habit::Steady && !self.plant.lock().starved.is_empty()
+    }
+
     /// Returns whether to leave out a publish, so that a thin network can carry the load.
     fn spares_network(&mut self) -> bool {
         let rate = Feature::network(&self.plant.lock().history.features).and_then(|it| it.bits_per_second);
@@ -416,7 +453,8 @@ impl Device {
     }
 
     async fn act(&mut self, connection: &mut Connection) -> io::Result<()> {
-        let devices = self.plant.lock().history.devices.iter().filter(|it| !it.is_guest()).count();
+        let (devices, has_sleepers) =
+            (HABITS.len(), self.plant.lock().history.devices.contains(&Habit::Sleeping));
         let features = self.plant.lock().history.features.clone();
         let has = |feature| features.contains(&feature);
         let kind = match self.random.below(20) {
@@ -426,7 +464,7 @@ impl Device {
             }
             0 | 1 => Kind::Reading,
             2 => Kind::Broadcast,
-            3 => Kind::Job,
+            3 if has_sleepers => Kind::Job,
             4..=6 if has(Feature::Delayed) && self.version() == ProtocolVersion::V500 => {
                 Kind::Delayed(self.random.below(devices), self.between(5, 60))
             }

@@ -2,6 +2,7 @@
 
 use rumormq::config::{Acl, Config, RuleConfig, TopicFilter};
 use rumormq::emulation::NetworkProfile;
+use serde::{Deserialize, Serialize};
 use support::random::Random;
 
 /// A steady, a slow, a moving and a sleeping device.
@@ -9,7 +10,7 @@ pub const LATEST_ONLY: [usize; 4] = [0, 3, 5, 7];
 /// The devices that may not read the topic `secret`: one of each habit.
 pub const DENIED: [usize; 5] = [1, 3, 4, 6, 9];
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Feature {
     /// The operator also causes the [rare faults](crate::harness::operator::Step::rare).
     RareFaults,
@@ -58,13 +59,18 @@ pub enum Feature {
     Bridge,
     /// In a [`Feature::Mesh`], the operator also causes faults of nodes on which other nodes depend.
     FailedRelays,
+    /// Half of the operator's steps are the [faults of real machines](crate::harness::operator::Step::on_real_machine).
+    /// Devices move every few seconds, so that moves meet these faults.
+    RealMachines,
+    /// Births and wills have mixed QoS. A device that has lost its connection tries the same node first, and doubles its pauses.
+    Libraries,
     /// The nodes are on the network with this name, and devices publish only as much as it can carry.
     Network(&'static str),
 }
 
 impl Feature {
     /// Each feature, with the share of the seeds that have it.
-    const SHARES: [(Feature, f64); 23] = [
+    const SHARES: [(Feature, f64); 25] = [
         (Feature::RareFaults, 0.7),
         (Feature::Sink, 0.25),
         (Feature::Delayed, 0.35),
@@ -88,6 +94,8 @@ impl Feature {
         (Feature::AccessRules, 0.3),
         (Feature::Bridge, 0.2),
         (Feature::FailedRelays, 0.5),
+        (Feature::RealMachines, 0.5),
+        (Feature::Libraries, 0.5),
     ];
 
     /// Returns the features of a seed.

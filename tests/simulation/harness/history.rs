@@ -224,6 +224,18 @@ impl History {
         (0..self.devices.len()).filter(|it| self.devices[*it] == habit).collect()
     }
 
+    /// Returns the QoS of a device's birth, and that of its will.
+    pub fn announcement_qos(&self, device: DeviceId) -> (QoS, QoS) {
+        use QoS::*;
+        let all = [
+            (AtLeastOnce, ExactlyOnce),
+            (AtMostOnce, AtLeastOnce),
+            (AtLeastOnce, AtLeastOnce),
+            (AtLeastOnce, AtMostOnce),
+        ];
+        all[if self.has(Feature::Libraries) { device % all.len() } else { 0 }]
+    }
+
     pub fn client_id(&self, device: DeviceId) -> String {
         if self.devices[device] == Habit::Twin { "printer".to_owned() } else { format!("d{device}") }
     }
@@ -251,7 +263,7 @@ impl History {
     /// Returns whether a device has a subscription of its own for this kind of message, from its first connection on.
     pub fn is_for(&self, kind: Kind, device: DeviceId) -> bool {
         match (self.devices[device], kind) {
-            (Habit::Worker | Habit::QueueWorker | Habit::Flawed(_) | Habit::Twin, _)
+            (Habit::Worker | Habit::QueueWorker | Habit::Flawed(_) | Habit::Twin | Habit::Absent, _)
             | (_, Kind::Online(_) | Kind::Local) => false,
             (Habit::Reader(_), kind) => kind == Kind::Record,
             (Habit::Boxed, kind) => kind == Kind::Down(device),

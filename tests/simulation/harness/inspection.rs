@@ -116,8 +116,9 @@ fn leaks(nodes: &mut Nodes) -> Vec<HostId> {
 async fn read_retained(node: HostId, plant: Arc<Mutex<Plant>>) {
     let id = format!("inspector{node}");
     let login = Login { id: &id, version: ProtocolVersion::V500, lasts: false, will: None };
-    let (mut connection, _) =
-        Connection::open_within(node, login, PATIENCE).await.expect("the node lets clients in");
+    let (mut connection, _) = Connection::open_within(node, login, QoS::AtMostOnce, PATIENCE)
+        .await
+        .expect("the node lets clients in");
     let subscribe = mqtt::subscribe(&["status/+", "reading/+"], QoS::AtMostOnce, PacketId::MIN);
     connection.send(subscribe).await.expect("the connection is open");
     // The first packet is the SUBACK, which waits for the other nodes.

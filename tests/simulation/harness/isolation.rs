@@ -5,8 +5,7 @@ use std::process::{Command, Output};
 use std::time::Duration;
 use std::{env, fmt};
 
-use tracing::Level;
-use tracing_subscriber::filter::Targets;
+use tracing_subscriber::filter::{Targets, filter_fn};
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::FormatTime;
 use tracing_subscriber::prelude::*;
@@ -20,6 +19,9 @@ const ISOLATED: &str = "RUMORMQ_ISOLATED";
 /// A history fails if its time does not pass for this long, because a task loops without waiting.
 const STANDSTILL_MAX: Duration = Duration::from_secs(30);
 
+/// The number of a node's last lines about clients that its panic prints.
+const NOTES_OF_PANIC: usize = 20;
+
 /// Returns the name of the test that runs on this thread.
 pub fn this_test() -> String {
     std::thread::current().name().expect("a test names its thread").to_owned()
@@ -27,9 +29,15 @@ pub fn this_test() -> String {
 
 /// Runs a test again in another process, in which [`run_if_isolated`] gets this seed.
 pub fn isolate(test: &str, seed: u64) -> Output {
+    isolated_command(test, seed).output().expect("the test program runs")
+}
+
+/// Returns the command that [`isolate`] runs.
+pub fn isolated_command(test: &str, seed: u64) -> Command {
     let mut command = Command::new(env::current_exe().expect("the test program"));
     command.args(["--exact", test, "--include-ignored", "--nocapture", "--quiet"]);
-    command.env(ISOLATED, seed.to_string()).output().expect("the test program runs")
+    command.env(ISOLATED, seed.to_string());
+    command
 }
 
 /// Runs `history` with all entropy from its seed, if this process was started for it. Returns whether it was.
@@ -40,6 +48,7 @@ pub fn run_if_isolated(history: impl FnOnce(u64) + Send) -> bool {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
         report(panic);
+        eprint!("{}", journal::Journal::last_notes(NOTES_OF_PANIC));
         std::process::exit(101);
     }));
     std::thread::spawn(|| {
@@ -53,8 +62,8 @@ pub fn run_if_isolated(history: impl FnOnce(u64) + Send) -> bool {
         let filter: Targets = filter.parse().expect("LOG is a filter such as rumormq=debug");
         tracing_subscriber::fmt::layer().with_timer(WorldTime).with_filter(filter)
     });
-    let custody = Targets::new().with_target(journal::TARGET, Level::TRACE);
-    tracing_subscriber::registry().with(journal::Recorder.with_filter(custody)).with(log).init();
+    let recorder = journal::Recorder.with_filter(filter_fn(journal::Recorder::wants));
+    tracing_subscriber::registry().with(recorder).with(log).init();
     std::thread::scope(|scope| {
         scope.spawn(|| {
             seeded_entropy::seed_thread(seed);

@@ -1,19 +1,19 @@
 //! Reads the nodes' logs under the target `rumormq::custody`: the names of publishes, the exits by which messages leave
-//! their places, and the states that state machines reach.
+//! their places, and the states that state machines reach. It also keeps what any module logs about a client.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt;
 
 use tracing::field::{Field, Visit};
-use tracing::{Event, Subscriber};
+use tracing::{Event, Level, Metadata, Subscriber};
 use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 
 use crate::harness::history::Seconds;
 use crate::harness::world::{self, HostId, Millis};
 
-pub const TARGET: &str = "rumormq::custody";
+const TARGET: &str = "rumormq::custody";
 
 /// The origin of a publish, and its number there.
 pub type Name = (u64, u64);
@@ -27,6 +27,16 @@ pub struct Journal {
     pub exits: Vec<Exit>,
     /// How often each state was reached, by `machine/state`.
     pub states: BTreeMap<String, u64>,
+    pub notes: Vec<Note>,
+}
+
+/// A line that a node has logged about a client.
+#[derive(Clone, Debug)]
+pub struct Note {
+    pub at: Millis,
+    pub node: HostId,
+    pub client: String,
+    pub text: String,
 }
 
 /// Messages that have left their place on a node.
@@ -68,6 +78,16 @@ impl Journal {
         OPEN.take().expect("the journal has begun")
     }
 
+    /// Returns the last lines that the running node has logged about clients. A panic calls this, so it never panics.
+    pub fn last_notes(count: usize) -> String {
+        let node = world::running().map(|(node, _)| node);
+        let notes =
+            OPEN.with(|open| Some(open.try_borrow().ok()?.as_ref()?.notes.clone())).unwrap_or_default();
+        let own = Vec::from_iter(notes.iter().filter(|it| Some(it.node) == node));
+        let last = own[own.len().saturating_sub(count)..].iter();
+        last.map(|it| format!("  {} n{}: {}: {}\n", Seconds(it.at), it.node, it.client, it.text)).collect()
+    }
+
     /// Returns when the message with this payload has got which names. It gets one each time it is published.
     pub fn names_of(&self, payload: &str) -> &[(Millis, Name)] {
         self.names.get(&crc32fast::hash(payload.as_bytes())).map_or(&[], Vec::as_slice)
@@ -83,6 +103,11 @@ impl Journal {
     }
 
     fn record(&mut self, (node, at): (HostId, Millis), Fields(mut fields): Fields) {
+        if let Some(client) = fields.remove("client") {
+            let message = fields.remove("message").unwrap_or_default();
+            let details = fields.iter().map(|(name, value)| format!(" {name}={value}"));
+            return self.notes.push(Note { at, node, client, text: message + &String::from_iter(details) });
+        }
         let mut take = |name| fields.remove(name).unwrap_or_default();
         let (machine, publish, exit) = (take("machine"), take("publish"), take("exit"));
         let withdrawn = take("withdrawn");
@@ -145,6 +170,13 @@ fn names_in(text: &str) -> impl Iterator<Item = Name> {
 
 /// Writes the events that it gets into the open journal. It fails any history in which a sweep finds work.
 pub struct Recorder;
+
+impl Recorder {
+    /// Returns whether the journal has the events of this place in the code.
+    pub fn wants(place: &Metadata<'_>) -> bool {
+        place.target() == TARGET || *place.level() <= Level::DEBUG && place.fields().field("client").is_some()
+    }
+}
 
 impl<S: Subscriber> Layer<S> for Recorder {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {

@@ -1,9 +1,11 @@
 //! The sites of a simulated cluster, and the network between them.
 
+use serde::{Deserialize, Serialize};
+
 use crate::harness::world::{HostId, Line, Network};
 
 /// The nodes go to the sites in turn: node 1 to site 0, which is the hub.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Layout {
     pub sites: usize,
     /// The way between two sites.

@@ -14,6 +14,7 @@
 //! | [`worker`] | takes jobs in a script |
 //! | [`readings`] | are a steady load for a script |
 //! | [`scenario`] | leads devices and an operator through faults and a calm phase |
+//! | [`shrinking`] | leaves out the parts of a scenario that its failure does not need |
 //! | [`device`] | is a client with a persistent session and a will |
 //! | [`operator`] | causes faults at random |
 //! | [`decisions`] | are the operator's changes through the API |
@@ -38,6 +39,7 @@ pub mod operator;
 pub mod readings;
 pub mod scenario;
 pub mod script;
+pub mod shrinking;
 pub mod wiring;
 pub mod worker;
 pub mod world;

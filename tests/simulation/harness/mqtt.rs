@@ -33,17 +33,17 @@ pub struct Login<'a> {
     pub version: ProtocolVersion,
     /// Whether the session outlives the connection.
     pub lasts: bool,
-    /// The topic, the payload and the delay in seconds of a retained will with QoS 2.
+    /// The topic, the payload and the delay in seconds of a retained will, by default with QoS 2.
     pub will: Option<(&'a str, &'a str, Option<u32>)>,
 }
 
 impl<'a> Login<'a> {
-    fn connect(self, expiry_secs: u32) -> Connect<'a> {
+    fn connect(self, expiry_secs: u32, will_qos: QoS) -> Connect<'a> {
         let Login { id, version, lasts, will } = self;
         let will = will.map(|(name, payload, will_delay_interval_secs)| Will {
             topic: topic(name),
             payload: payload.as_bytes(),
-            qos: QoS::ExactlyOnce,
+            qos: will_qos,
             retain: true,
             properties: PropertySet { will_delay_interval_secs, ..PropertySet::EMPTY }.into(),
         });
@@ -67,14 +67,18 @@ impl Connection {
         Connection::open_for(node, login, EXPIRY_SECS).await
     }
 
-    /// Like [`Connection::open`], for a client that waits this long for its CONNACK.
+    /// Like [`Connection::open`], for a client whose will has this QoS, and that waits this long for its CONNACK.
     pub async fn open_within(
         node: HostId,
         login: Login<'_>,
+        will_qos: QoS,
         patience: Millis,
     ) -> io::Result<(Connection, bool)> {
-        timeout(Duration::from_millis(patience), Connection::exchange(node, login.connect(EXPIRY_SECS)))
-            .await?
+        timeout(
+            Duration::from_millis(patience),
+            Connection::exchange(node, login.connect(EXPIRY_SECS, will_qos)),
+        )
+        .await?
     }
 
     /// Like [`Connection::open`]. A persistent session has this expiry interval.
@@ -83,7 +87,7 @@ impl Connection {
         login: Login<'_>,
         expiry_secs: u32,
     ) -> io::Result<(Connection, bool)> {
-        Connection::open_with(node, login.connect(expiry_secs)).await
+        Connection::open_with(node, login.connect(expiry_secs, QoS::ExactlyOnce)).await
     }
 
     /// Like [`Connection::open`], with any CONNECT.

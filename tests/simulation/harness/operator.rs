@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-
+use serde::{Deserialize, Serialize};
 use support::random::Random;
 
 use crate::harness::boxes::{BALANCER, Boxes};
@@ -14,7 +14,7 @@ use crate::harness::features::Feature;
 use crate::harness::history::{Incident, Seconds};
 use crate::harness::nodes::Nodes;
 use crate::harness::wiring::{LINKED_WITHIN, Wiring};
-use crate::harness::world::{Contents, HostId, Line, Millis};
+use crate::harness::world::{Contents, EPOCH_MS, HostId, Line, Millis, Starvation};
 
 /// The most members of a cluster.
 const MEMBERS_MAX: usize = 5;
@@ -22,6 +22,11 @@ const MEMBERS_MAX: usize = 5;
 const PATIENCE: Millis = 300_000;
 /// A network link that is long, thin and lossy.
 const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
+/// The event `stutter`: a virtual machine that hardly gets its processor. Computation takes no time here, so the
+/// 30 ms of a real turn become a few, which end in the middle of an exchange with other nodes.
+const STUTTER: Starvation = Starvation { runs: 1..8, rests: 1_000..2_000 };
+/// A node that answers everything, but late.
+const SLOW_NODE: Starvation = Starvation { runs: 5..20, rests: 50..300 };
 /// Each node has a replica after so many times [`History::notice`](crate::harness::history::History::notice) without faults.
 const NOTICES_UNTIL_REPLICATED: Millis = 6;
 /// The number of the step that ends a node before the calm phase.
@@ -33,7 +38,7 @@ const CLOCK_ERRORS: [i64; 8] =
     [-120 * MONTH, -28_800_000, -300_000, -2_000, 20_000, 300_000, 28_800_000, 24 * MONTH];
 
 /// A fault of a node, which lasts for some time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fault {
     /// It gets SIGTERM.
     Stop,
@@ -51,6 +56,12 @@ pub enum Fault {
     Damage,
     /// It gets SIGSTOP. If its number is even, its machine sleeps instead.
     Pause,
+    /// It is suspended again and again, and [runs only for a moment](STUTTER) in between.
+    Stutter,
+    /// It is [steadily slow](SLOW_NODE).
+    SlowNode,
+    /// No write to its disk returns.
+    HangingDisk,
     /// It gets SIGTERM and is started at once. When it is ready, the next node follows.
     RollingRestart,
     /// It is drained and leaves.
@@ -100,10 +111,11 @@ pub enum Fault {
 }
 
 /// One action of the operator.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Step {
     pub number: u64,
-    /// The time since the step before.
+    /// The time since the step before. A scenario has its own.
+    #[serde(skip)]
     pub after: Millis,
     pub fault: Fault,
     /// Chooses the node among the members.
@@ -156,6 +168,18 @@ impl Step {
     /// Returns this step with a fifth of its times.
     pub fn hastened(self) -> Step {
         Step { after: self.after / 5, lasts: self.lasts / 5, ..self }
+    }
+
+    /// Returns this step, or in half of the cases one with a fault of a starved, broken or clockless machine.
+    pub fn on_real_machine(self, seed: u64) -> Step {
+        use Fault::*;
+        let mut random = Random::of(seed, u64::MAX / 2 - self.number);
+        let start_in_1970 = WrongStart(-EPOCH_MS.cast_signed());
+        match (random.below(2), *random.one_of(&[Stutter, Stutter, SlowNode, HangingDisk, start_in_1970])) {
+            (0, _) => self,
+            (_, fault @ WrongStart(_)) => Step { fault, ..self },
+            (_, fault) => Step { fault, lasts: self.lasts.max(*random.one_of(&[5_000, 20_000])), ..self },
+        }
     }
 
     /// Like [`Step::random`], but a third of the steps have one of the faults that it never has.
@@ -467,6 +491,7 @@ impl Operator {
                 Fault::Drain | Fault::Leave | Fault::Forget => staying.count() >= 2,
                 Fault::OldDisk => self.nodes.have_disks && self.snapshots.contains_key(&node),
                 Fault::SlowDisk
+                | Fault::HangingDisk
                 | Fault::FullDisk
                 | Fault::Damage
                 | Fault::FailingReads
@@ -556,6 +581,15 @@ impl Operator {
             (Fault::Pause, true) => world.pause(node),
             (Fault::Pause, false) if node.is_multiple_of(2) => world.wake(node),
             (Fault::Pause, false) => world.resume(node),
+            (Fault::Stutter | Fault::SlowNode, true) => {
+                world.starve(node, Some(if fault == Fault::Stutter { STUTTER } else { SLOW_NODE }));
+                self.plant.lock().starved.insert(node);
+            }
+            (Fault::Stutter | Fault::SlowNode, false) => {
+                world.starve(node, None);
+                self.plant.lock().starved.remove(&node);
+            }
+            (Fault::HangingDisk, _) => world.disk(node).hangs = is_on,
             (Fault::Cut | Fault::Unplug | Fault::CutFrom(_) | Fault::Split(_), _) => {
                 ways.for_each(|way| world.network().cut(way, is_on))
             }
@@ -637,7 +671,13 @@ impl Fault {
     /// Returns whether the node may pass nothing on for others.
     pub fn parts(self) -> bool {
         use Fault::*;
-        self.ends_process() || matches!(self, Add | Pause | Cut | Unplug | CutFrom(_) | Split(_) | PoorLines)
+        self.ends_process()
+            || matches!(self, Add | Pause | Stutter | Cut | Unplug | CutFrom(_) | Split(_) | PoorLines)
+    }
+
+    /// Returns whether the node's process stands still for seconds.
+    pub fn suspends(self) -> bool {
+        matches!(self, Fault::Pause | Fault::Stutter)
     }
 
     /// Returns whether the node's process ends.

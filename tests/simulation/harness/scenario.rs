@@ -7,16 +7,18 @@
 //! | the devices work without new faults, in some seeds beside a dead node | after a fixed time |
 //! | the cluster settles again | like the first time |
 
+use std::fmt;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use support::random::Random;
 
 use crate::checker::{self, NEW_LINE};
 use crate::harness::decisions::Change;
 use crate::harness::device::{Device, FLAWED, Habit, Plant, READERS, Stage};
 use crate::harness::features::Feature;
-use crate::harness::history::{Calm, History};
+use crate::harness::history::{Calm, DeviceId, History};
 use crate::harness::inspection::inspect;
 use crate::harness::journal::Journal;
 use crate::harness::layout::Layout;
@@ -34,13 +36,14 @@ const STUCK: Millis = 180_000;
 const SETTLE_MAX: Millis = 3_600_000;
 /// A WAN link of 64 kbit/s with a round trip of 600 ms.
 const THIN: Line = Line { delay: 300, loss: 0.0, rate: 8 };
-const HABITS: [Habit; 11] = {
+/// The devices that each scenario has, unless they are [absent](Scenario::absent).
+pub const HABITS: [Habit; 11] = {
     use Habit::*;
     [Steady, Steady, Steady, Slow, Moving, Moving, Sleeping, Sleeping, Sleeping, Transient, Transient]
 };
 
 /// The budgets of the nodes for backlogs.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Room {
     /// The defaults. All that devices publish stays in memory.
     #[default]
@@ -51,14 +54,22 @@ pub enum Room {
     Tight,
 }
 
-#[derive(Default)]
+/// All that decides a history. As text it is JSON, with a line for each field and each step.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields, bound(deserialize = "'de: 'static"))]
 pub struct Scenario {
+    /// The kind of finding, or the place of the panic, that a known fault causes.
+    pub expected_failure: Option<String>,
+    /// The fault that the scenario shows, in words.
+    pub cause: Option<String>,
     pub seed: u64,
     pub nodes: usize,
     pub have_disks: bool,
     pub room: Room,
     pub layout: Option<Layout>,
     pub features: Vec<Feature>,
+    /// The devices that never connect.
+    pub absent: Vec<DeviceId>,
     /// Whether it has only three nodes, and all its phases are short.
     pub is_small: bool,
     /// Whether a node is dead in the calm phase, and never returns.
@@ -67,7 +78,25 @@ pub struct Scenario {
     pub steps: Vec<(Millis, Option<Step>)>,
 }
 
+impl fmt::Display for Scenario {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Ok(serde_json::Value::Object(mut fields)) = serde_json::to_value(self) else {
+            return Err(fmt::Error);
+        };
+        fields.retain(|name, value| name != "steps" && !value.is_null());
+        writeln!(f, "{{")?;
+        fields.iter().try_for_each(|(name, value)| writeln!(f, "  \"{name}\": {value},"))?;
+        let steps = self.steps.iter().map(|step| format!("\n    {}", serde_json::json!(step)));
+        write!(f, "  \"steps\": [{}\n  ]\n}}", Vec::from_iter(steps).join(","))
+    }
+}
+
 impl Scenario {
+    /// Reads the text of a scenario. The text stays in memory, because the name of a network is a part of it.
+    pub fn parse(text: String) -> Scenario {
+        serde_json::from_str(text.leak()).unwrap_or_else(|error| panic!("this is no scenario: {error}"))
+    }
+
     /// Returns a scenario in which the operator works at random for about this time.
     pub fn random(seed: u64, time: Millis) -> Scenario {
         Scenario::of_steps(seed, time, (0..).map(|number| Step::random(seed, number)))
@@ -145,6 +174,9 @@ impl Scenario {
             if has(Feature::RareFaults) && rare.fault != Step::random(self.seed, step.number).fault {
                 *step = if self.is_small { rare.hastened() } else { rare };
             }
+            if has(Feature::RealMachines) {
+                *step = step.on_real_machine(self.seed);
+            }
             if has(Feature::Leases) && step.number % 4 == 1 {
                 (step.fault, step.lasts) = (Fault::Readdress, crate::scenarios::addresses::RELINKED);
             }
@@ -204,7 +236,11 @@ impl Scenario {
             Feature::Bridge => &[Habit::Bridged],
             _ => &[],
         });
-        HABITS.iter().chain(guests).copied().collect()
+        let own = HABITS
+            .iter()
+            .enumerate()
+            .map(|(id, it)| if self.absent.contains(&id) { &Habit::Absent } else { it });
+        own.chain(guests).copied().collect()
     }
 
     /// Returns the history, and a hash of all traffic.
@@ -230,7 +266,10 @@ impl Scenario {
         if self.features.contains(&Feature::Bridge) {
             operator.nodes.start_bridge();
         }
-        let devices: Vec<_> = (0..count).map(|id| Device::new(id, plant.clone(), self.seed)).collect();
+        let devices: Vec<_> = (0..count)
+            .filter(|id| !self.absent.contains(id))
+            .map(|id| Device::new(id, plant.clone(), self.seed))
+            .collect();
         operator.nodes.world.start(DEVICES, async move {
             devices.into_iter().for_each(|device| drop(tokio::spawn(device.live())));
             std::future::pending().await

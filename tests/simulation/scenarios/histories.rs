@@ -17,7 +17,7 @@ use crate::harness::scenario::{Room, Scenario};
 use crate::harness::script::{Client, SOON, Script};
 use crate::harness::world::{HostId, Millis};
 use crate::scenarios::rules::lasting;
-use crate::scenarios::search::{judge_steps, judged, run_seeds};
+use crate::scenarios::search::{judge, judged, run_seeds};
 
 /// The subscription of all readers, and the topic on which they are told of a gap.
 pub const EARLIEST: &str = "$history/farm/earliest/farm/#";
@@ -218,7 +218,7 @@ fn judge_random(seed: u64, minutes: u64) {
     });
     let steps = steps.map(|step| (step.after, Some(step))).collect();
     let scenario = Scenario { have_disks: true, room: Room::Default, steps, ..Scenario::random(seed, 0) };
-    judge_steps(scenario.with_features(vec![Feature::Histories]));
+    judge(&scenario.with_features(vec![Feature::Histories]));
 }
 
 #[test]

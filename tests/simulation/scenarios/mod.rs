@@ -5,6 +5,7 @@
 //! | module | job |
 //! |---|---|
 //! | [`search`] | tries random schedules, and gives each history to the [checker](crate::checker) |
+//! | [`saved`] | shrinks a schedule that fails, and runs those that were saved as text |
 //! | [`custody`] | has fixed schedules that must have no finding |
 //! | [`found`] | has the short forms of the seeds that have found a fault |
 
@@ -41,6 +42,7 @@ mod readers;
 mod retention;
 mod reunion;
 mod rules;
+mod saved;
 mod search;
 mod sinks;
 mod sites;

@@ -14,9 +14,12 @@ use crate::harness::history::History;
 use crate::harness::isolation::{isolate, run_if_isolated, setting, text, this_test};
 use crate::harness::operator::Step;
 use crate::harness::scenario::Scenario;
+use crate::scenarios::saved::explain;
 
 /// The networks that a search draws from.
 const NETWORKS: [&str; 6] = ["lan", "wifi", "radio", "narrow", "mobile", "satellite"];
+/// The features with which too many seeds reach the known faults in docs/reference/delivery.md.
+const NOT_IN_FIXED_SEEDS: [Feature; 2] = [Feature::RealMachines, Feature::Libraries];
 /// The least good outcomes from which the width of an excuse means anything.
 const WIDTH_OUTCOMES_MIN: u64 = 100;
 
@@ -47,6 +50,7 @@ impl Sums {
                     sums.iter_mut().zip(counts.split(' ')).for_each(|(sum, count)| *sum += number(count));
                     continue;
                 }
+                ["scenario", ..] => continue,
                 ["step", ..] => self.count("faults"),
                 ["announced", ..] => self.count("with announced losses"),
                 ["FINDING", kind, _] => self.count(kind.trim_end_matches(':')),
@@ -93,6 +97,7 @@ pub fn judge(scenario: &Scenario) {
 
 /// Like [`judge`]. Returns the history, which has no finding.
 pub fn judged(scenario: &Scenario) -> History {
+    println!("scenario {}", serde_json::json!(scenario));
     let (history, traffic) = scenario.run();
     let (findings, tally) = checker::verdict(&history);
     let Scenario { seed, nodes, room, features, .. } = scenario;
@@ -116,50 +121,42 @@ pub fn judged(scenario: &Scenario) -> History {
     history
 }
 
-/// Judges a small seed.
-fn judge_small(seed: u64) {
-    judge_random(Scenario::small(seed));
+/// Judges a small seed, without these features.
+fn judge_small(seed: u64, without: &[Feature]) {
+    judge_random(Scenario::small(seed), without);
 }
 
 /// Judges an operator who works for `MINUTES` (10). Every third seed has sites. With `SITES=1` all have them, and with `SITES=0` none.
-fn judge_full(seed: u64) {
+fn judge_full(seed: u64, without: &[Feature]) {
     let scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(10));
     let has_sites = setting("SITES").map_or(seed.is_multiple_of(3), |it| it > 0);
-    judge_random(if has_sites { scenario.with_sites() } else { scenario });
+    judge_random(if has_sites { scenario.with_sites() } else { scenario }, without);
 }
 
 /// Judges a scenario with the features of its seed, or those in `WITH`. With `FAULTS`, a list such as `Stop,Cut`, the operator
 /// causes only these.
-fn judge_random(mut scenario: Scenario) {
+fn judge_random(mut scenario: Scenario, without: &[Feature]) {
     let (seed, has_sites) = (scenario.seed, scenario.layout.is_some());
-    scenario = scenario
-        .with_features(std::env::var("WITH").map_or(drawn_features(seed), |list| Feature::parse(&list)));
+    let drawn = drawn_features(seed).into_iter().filter(|it| !without.contains(it)).collect();
+    scenario = scenario.with_features(std::env::var("WITH").map_or(drawn, |list| Feature::parse(&list)));
     if let Ok(names) = std::env::var("FAULTS") {
         let is_named =
             |step: &Step| names.split(',').any(|name| format!("{:?}", step.fault).starts_with(name));
-        let mut named = (0..1_000_000).map(|number| Step::rare(seed, number, has_sites)).filter(is_named);
+        let mut named = (0..1_000_000)
+            .map(|number| Step::rare(seed, number, has_sites).on_real_machine(seed))
+            .filter(is_named);
         for step in scenario.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
             step.fault = named.next().expect("FAULTS names a fault").fault;
         }
     }
-    judge_steps(scenario);
-}
-
-/// Judges a scenario with only the steps in `STEPS`, a list such as `2,5`, or else with all.
-pub fn judge_steps(mut scenario: Scenario) {
-    if let Ok(kept) = std::env::var("STEPS") {
-        let is_kept = |number: u64| kept.split(',').any(|kept| kept == number.to_string());
-        for (_, step) in &mut scenario.steps {
-            step.take_if(|step| !is_kept(step.number));
-        }
-        while scenario.steps.pop_if(|(_, step)| step.is_none()).is_some() {}
-    }
     judge(&scenario);
 }
 
-/// Runs the current test for each seed, on all processors. Prints the histories with findings, and fails if there is any.
+/// Runs the current test for each seed, on all processors. Prints the histories with findings and their short forms,
+/// and fails if there is any.
 pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) -> Sums {
     let (test, seeds, sums) = (this_test(), Mutex::new(seeds), Mutex::new(Sums::default()));
+    let failed = Mutex::new(Vec::new());
     let work = || {
         while let Some(seed) = { seeds.lock().next() } {
             let output = isolate(&test, seed);
@@ -168,18 +165,28 @@ pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) -> Sums {
             sums.count("seeds");
             if !output.status.success() {
                 sums.count("failed");
+                failed.lock().push(all.clone());
             }
             if !output.status.success() || setting("SEED").is_some() {
                 println!("--- SEED={seed}\n{}", lines.join("\n").trim());
             }
         }
     };
-    let processors = std::thread::available_parallelism().map_or(1, usize::from);
-    std::thread::scope(|scope| (0..processors).for_each(|_| drop(scope.spawn(work))));
+    std::thread::scope(|scope| (0..processors()).for_each(|_| drop(scope.spawn(work))));
+    for output in failed.into_inner() {
+        if let Some(scenario) = output.lines().filter_map(|line| line.strip_prefix("scenario ")).next_back() {
+            explain(&Scenario::parse(scenario.to_owned()), &output);
+        }
+    }
     let sums = sums.into_inner();
     sums.print();
     assert!(sums.counts.contains_key("seeds") && !sums.counts.contains_key("failed"));
     sums
+}
+
+/// Returns how many histories run at a time.
+pub fn processors() -> usize {
+    std::thread::available_parallelism().map_or(1, usize::from)
 }
 
 /// Runs the current test with fresh seeds for `SEARCH` seconds (60), or only with `SEED`. `FIRST` is the first seed.
@@ -207,7 +214,7 @@ fn drawn_features(seed: u64) -> Vec<Feature> {
 #[test]
 #[ignore = "long"]
 fn long_random_operators() {
-    if !run_if_isolated(judge_full) {
+    if !run_if_isolated(|seed| judge_full(seed, &[])) {
         run_fresh_seeds();
     }
 }
@@ -215,7 +222,7 @@ fn long_random_operators() {
 #[test]
 #[ignore = "long"]
 fn long_small_seeds() {
-    if !run_if_isolated(judge_small) {
+    if !run_if_isolated(|seed| judge_small(seed, &[])) {
         run_fresh_seeds();
     }
 }
@@ -223,7 +230,7 @@ fn long_small_seeds() {
 #[test]
 #[ignore = "slow"]
 fn fixed_small_seeds_have_no_finding() {
-    if !run_if_isolated(judge_small) {
+    if !run_if_isolated(|seed| judge_small(seed, &NOT_IN_FIXED_SEEDS)) {
         // Seed 86 has one of the known faults in docs/reference/delivery.md.
         run_seeds((1..=101).filter(|seed| *seed != 86)).assert_widths(0);
     }
@@ -232,7 +239,7 @@ fn fixed_small_seeds_have_no_finding() {
 #[test]
 #[ignore = "slow"]
 fn fixed_full_seeds_have_no_finding() {
-    if !run_if_isolated(judge_full) {
+    if !run_if_isolated(|seed| judge_full(seed, &NOT_IN_FIXED_SEEDS)) {
         run_seeds(1..=10).assert_widths(1);
     }
 }

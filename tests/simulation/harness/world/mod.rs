@@ -10,6 +10,7 @@ mod system;
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -64,6 +65,15 @@ struct Process {
     /// The time up to which it has run.
     now: Millis,
     is_paused: bool,
+    /// How it is starved, and when it is next suspended or resumed.
+    starvation: Option<(Starvation, Millis)>,
+}
+
+/// The turns of a process that gets too little of its processor.
+#[derive(Clone, Debug)]
+pub struct Starvation {
+    pub runs: Range<Millis>,
+    pub rests: Range<Millis>,
 }
 
 impl Process {
@@ -129,7 +139,8 @@ impl World {
             steady_clock: Arc::default(),
         });
         let main = runtime.spawn(main);
-        self.processes.insert(host, Process { runtime, system, main, now, is_paused: false });
+        self.processes
+            .insert(host, Process { runtime, system, main, now, is_paused: false, starvation: None });
     }
 
     pub fn is_running(&self, host: HostId) -> bool {
@@ -185,6 +196,27 @@ impl World {
         (process.now, process.is_paused) = (process.now.max(now), false);
     }
 
+    /// Suspends and resumes a process in turns, or with `None` lets it run again.
+    pub fn starve(&mut self, host: HostId, starvation: Option<Starvation>) {
+        let now = self.now();
+        let Some(process) = self.processes.get_mut(&host) else { return };
+        process.starvation = starvation.map(|it| (it, now));
+        if process.is_paused {
+            self.resume(host);
+        }
+    }
+
+    /// Suspends or resumes the starved processes whose turn or rest is over.
+    fn switch_starved(&mut self, now: Millis) {
+        let is_due = |process: &Process| process.starvation.as_ref().is_some_and(|(_, at)| *at <= now);
+        while let Some((&host, process)) = self.processes.iter_mut().find(|(_, it)| is_due(it)) {
+            let Some((Starvation { runs, rests }, next)) = &mut process.starvation else { return };
+            let (is_paused, time) = (process.is_paused, if process.is_paused { runs } else { rests });
+            *next = now + time.start + self.random.number() % (time.end - time.start);
+            if is_paused { self.resume(host) } else { self.pause(host) }
+        }
+    }
+
     /// Lets this time pass at once, as for processes that are suspended.
     pub fn skip(&mut self, time: Millis) {
         let hosts: Vec<HostId> = self.processes.keys().copied().collect();
@@ -199,10 +231,12 @@ impl World {
         while self.now() < until {
             let turn = ((self.now() / TURN + 1) * TURN).min(until);
             // After a skip, arrivals are overdue.
-            let next = self.network().next_arrival();
+            let switches = self.processes.values().filter_map(|it| Some(it.starvation.as_ref()?.1));
+            let next = switches.chain(self.network().next_arrival()).min();
             let now = next.map_or(turn, |at| at.clamp(self.now(), turn));
             self.network().now = now;
             PROGRESS.store(now, Ordering::Relaxed);
+            self.switch_starved(now);
             self.network().poll_emulator();
             let receivers = self.network().receivers();
             for (host, process) in &mut self.processes {

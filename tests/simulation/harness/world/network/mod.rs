@@ -16,6 +16,7 @@ use std::task::{Poll, Waker};
 use rumormq::emulation::{self, EndId, NetworkEmulator, StreamEvent};
 use rumormq_machine::mdns::MdnsService;
 use rumormq_machine::socket::SentPackets;
+use serde::{Deserialize, Serialize};
 use support::random::Random;
 
 use super::{HostId, Millis};
@@ -31,7 +32,7 @@ const HEADS: usize = 66;
 const DATAGRAMS_MAX: usize = 200;
 
 /// The quality of the way between two machines.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Line {
     pub delay: Millis,
     /// The share of packets that are lost.

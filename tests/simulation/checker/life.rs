@@ -1,0 +1,75 @@
+//! Tells what has happened to the message or the session of a finding, at its clients and inside the nodes.
+
+use super::Finding;
+use super::balance::Exits;
+use crate::harness::history::{DeviceId, History, MessageId, Seconds};
+use crate::harness::world::Millis;
+
+/// The time before a publish from which the receiver's session is told, too.
+const BEFORE: Millis = 10_000;
+/// The most lines of a life.
+const LINES_MAX: usize = 80;
+
+type Line = (Millis, String);
+
+/// Returns the life, one event a line. It is empty for a finding about no device.
+pub fn life(history: &History, finding: &Finding) -> String {
+    let Some(device) = finding.device else { return String::new() };
+    let mut lines = of_session(history, device);
+    for incident in &history.incidents {
+        let (node, fault) = (incident.node, incident.fault);
+        lines.push((incident.time.start, format!("n{node}: FAULT {fault:?}")));
+        lines.push((incident.time.end, format!("n{node}: {fault:?} is over")));
+    }
+    if let Some(id) = finding.message {
+        let (own, sent) = (of_message(history, id, device), history.messages[id].sent[0].0);
+        let arrived = history.arrivals(&history.messages[id], device).last().copied();
+        lines.retain(|(at, _)| (sent.saturating_sub(BEFORE)..=arrived.unwrap_or(Millis::MAX)).contains(at));
+        lines.extend(own);
+    }
+    lines.sort_by_key(|(at, _)| *at);
+    let shown = lines.iter().take(LINES_MAX).map(|(at, text)| format!("  {} {text}\n", Seconds(*at)));
+    let rest = (lines.len() > LINES_MAX).then(|| format!("  and {} more\n", lines.len() - LINES_MAX));
+    let message = finding.message.map_or(String::new(), |id| format!("message {id} and "));
+    format!("the life of {message}the session of d{device}:\n{}", String::from_iter(shown.chain(rest)))
+}
+
+fn of_session(history: &History, device: DeviceId) -> Vec<Line> {
+    let client = history.client_id(device);
+    let notes = history.journal.notes.iter().filter(|it| it.client == client);
+    let mut lines = Vec::from_iter(notes.map(|it| (it.at, format!("n{}: {}", it.node, it.text))));
+    for (id, connection) in history.connections.iter().enumerate().filter(|(_, it)| it.device == device) {
+        lines.push((connection.asked, format!("d{device}: CONNECT {id} to n{}", connection.node)));
+        let opened =
+            |(at, is_present)| (at, format!("d{device}: CONNACK {id}, Session Present {is_present}"));
+        lines.extend(connection.opened.map(opened));
+        lines.extend(
+            connection.ended.map(|(at, end)| (at, format!("d{device}: connection {id} ends, {end:?}"))),
+        );
+    }
+    lines
+}
+
+fn of_message(history: &History, id: MessageId, receiver: DeviceId) -> Vec<Line> {
+    let (message, payload) = (&history.messages[id], history.payload(id));
+    let (from, node_of) = (message.from, |on: &usize| history.connections[*on].node);
+    let sent = message.sent.iter().map(|(at, on)| (*at, format!("d{from}: PUBLISH to n{}", node_of(on))));
+    let acknowledged = message.acknowledged.map(|at| (at, format!("d{from}: the publish is acknowledged")));
+    let named = history.journal.names_of(&payload).iter().map(|(at, (origin, number))| {
+        (*at, format!("n{}: the publish is {origin:x}:{number}", history.journal.origins[origin]))
+    });
+    let exits = Exits::of(history);
+    let exits =
+        exits.with(&payload).filter(|it| it.kind != "client" || history.is_receiver(receiver, &it.receiver));
+    let exits = exits.map(|it| {
+        (it.at, format!("n{}: {} for {} {} {}", it.node, it.exit, it.kind, it.receiver, it.reason))
+    });
+    // A message for a group goes to any member.
+    let is_shared = !history.is_for(message.kind, receiver);
+    let arrivals =
+        message.delivered.iter().map(|(at, on)| (*at, history.connections[*on].device, node_of(on)));
+    let arrivals = arrivals.filter(|(_, device, _)| is_shared || *device == receiver);
+    let arrivals =
+        arrivals.map(|(at, device, node)| (at, format!("d{device}: GETS the message from n{node}")));
+    sent.chain(acknowledged).chain(named).chain(exits).chain(arrivals).collect()
+}
