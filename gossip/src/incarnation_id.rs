@@ -99,12 +99,18 @@ impl Incarnation {
 }
 
 /// One incarnation of one node: the writer of a lane, called `actor` in the CRDT literature.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct IncarnationId {
     /// The name of the node.
     pub name: NodeName,
     /// The start of the node.
     pub incarnation: Incarnation,
+}
+
+impl fmt::Debug for IncarnationId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
 }
 
 impl fmt::Display for IncarnationId {

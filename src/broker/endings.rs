@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rumormq_custody::NodePhase;
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::Stamp;
 use rumormq_machine::clock;
 use rumormq_router::observation::trace::{Happening, TraceEvent};
@@ -201,6 +202,7 @@ impl SessionTerminator {
         batch: &mut FlushAndMetricsBatch,
     ) {
         state.record.ended = true;
+        SessionEvent::emit(client.id(), || SessionChange::Ended);
         state.note_record_unsaved();
         state.tell(|_| TraceEvent::of(Happening::SessionEnded, client.id()));
         state.detach();

@@ -12,7 +12,8 @@
 //! 2. Each removal of an acknowledged message passes [one function](rumormq_storage::backlog::BlockStore::note_messages_removed), which reports
 //!    losses.
 //!
-//! `handle_*` takes input, and `poll_*` gives output. Each machine asserts its invariants.
+//! `handle_*` takes input, and `poll_*` gives output. Each machine asserts its invariants. Their drivers emit an [`event`] for
+//! each decision.
 //!
 //! | part | belongs to | decides |
 //! |---|---|---|
@@ -37,6 +38,7 @@
 #![cfg_attr(not(test), warn(clippy::disallowed_methods))]
 
 mod answers;
+pub mod event;
 mod floors;
 mod founding;
 pub mod id_reserve;

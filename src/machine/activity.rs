@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::time::{sleep_until, timeout_at};
 
+use crate::event::{self, PartEvent};
 use crate::{clock, wakeups};
 
 /// A signal that periodic tasks may have work: a publish, a frame of a peer, a change that is to be saved.
@@ -95,10 +96,9 @@ impl PeriodicWorkWatch {
     }
 }
 
-/// Reports that the periodic safety check (the sweep) has found work for `part` that no wake-up had signalled. In
-/// production the work is only late, but a simulation fails.
+/// Emits [`PartEvent::MissedWakeup`].
 pub fn report_missed_wakeup(part: &'static str) {
-    tracing::trace!(target: "rumormq::custody", machine = "sweep", state = part, "a new state");
+    event::emit_frequent(|| PartEvent::MissedWakeup(part));
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@
 pub mod activity;
 pub mod backoff;
 pub mod clock;
+pub mod event;
 pub mod expiring_map;
 pub mod files;
 #[cfg(any(test, fuzzing))]
@@ -40,7 +41,7 @@ use std::time::{Duration, Instant, SystemTime};
 use files::DirectoryFiles;
 pub use hasher::FastHasher;
 use socket::{SimulatedDatagrams, SimulatedListener, SimulatedStream};
-pub use task::{BlockingTask, spawn, spawn_blocking, spawn_in};
+pub use task::{BlockingTask, spawn, spawn_blocking, spawn_in, spawn_unboxed};
 
 /// A result that a simulated machine has later.
 pub type SimulatedFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
@@ -82,6 +83,12 @@ pub trait SimulatedMachine: Send + Sync {
 
     /// Resolves when its disk has done what it was asked to do so far.
     fn wait_for_pending_disk_io(&self) -> SimulatedFuture<()>;
+
+    /// Returns for how long a task that is ready to run has to wait for a processor, if it has to.
+    fn task_delay(&self) -> Option<Duration>;
+
+    /// Notes an [event] of its process.
+    fn observe(&self, event: &dyn event::Event);
 }
 
 thread_local! {

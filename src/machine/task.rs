@@ -1,21 +1,23 @@
 //! Starts tasks, and work that may block.
 //!
 //! Tokio compiles its task code four times for each type of future, and twice for each blocking closure. These functions
-//! box their argument, so that all callers share that code. Only clients' connections call Tokio directly: they are
-//! many, and each saves an allocation.
+//! box their argument, so that all callers share that code. On a simulated machine, they let the
+//! simulation delay a task at each of its awaits.
 
 use std::any::Any;
+use std::future::poll_fn;
 use std::marker::PhantomData;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use tokio::task::{AbortHandle, JoinError, JoinHandle, JoinSet};
 
-use super::{SimulatedFuture, current_simulated_machine};
+use super::{SimulatedFuture, SimulatedMachine, current_simulated_machine};
 
 /// Like [`tokio::spawn`].
 pub fn spawn<T: Send + 'static>(task: impl Future<Output = T> + Send + 'static) -> JoinHandle<T> {
-    tokio::spawn(Box::pin(task) as SimulatedFuture<T>)
+    tokio::spawn(scheduled(Box::pin(task)))
 }
 
 /// Like [`JoinSet::spawn`].
@@ -23,7 +25,39 @@ pub fn spawn_in<T: Send + 'static>(
     set: &mut JoinSet<T>,
     task: impl Future<Output = T> + Send + 'static,
 ) -> AbortHandle {
-    set.spawn(Box::pin(task) as SimulatedFuture<T>)
+    set.spawn(scheduled(Box::pin(task)))
+}
+
+/// Like [`spawn`], without the box. That is for clients' connections: they are many, and each saves an allocation.
+pub fn spawn_unboxed(task: impl Future<Output = ()> + Send + 'static) {
+    match current_simulated_machine() {
+        None => drop(tokio::spawn(task)),
+        Some(_) => drop(spawn(task)),
+    }
+}
+
+fn scheduled<T: Send + 'static>(task: SimulatedFuture<T>) -> SimulatedFuture<T> {
+    match current_simulated_machine() {
+        None => task,
+        Some(machine) => Box::pin(run_with_delays(machine, task)),
+    }
+}
+
+/// Polls a task each time that it is woken, after the delay that its machine gives it.
+async fn run_with_delays<T>(machine: Arc<dyn SimulatedMachine>, mut task: SimulatedFuture<T>) -> T {
+    loop {
+        if let Some(delay) = machine.task_delay() {
+            tokio::time::sleep(delay).await;
+        }
+        let mut is_polled = false;
+        let once = poll_fn(|context| match std::mem::replace(&mut is_polled, true) {
+            false => task.as_mut().poll(context).map(Some),
+            true => Poll::Ready(None),
+        });
+        if let Some(output) = once.await {
+            return output;
+        }
+    }
 }
 
 /// Does work on a thread that may block.

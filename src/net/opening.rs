@@ -124,7 +124,7 @@ fn connect_web_socket<S: ClientTransport>(
 fn connect<T: ClientTransport>(admission: &Arc<ConnectionAdmission>, transport: T, permit: ConnectionPermit) {
     let admission = admission.clone();
     let mut connection = ConnectionTask::new(admission.broker().clone(), transport, permit);
-    tokio::spawn(async move {
+    rumormq_machine::spawn_unboxed(async move {
         (&mut connection).await;
         // The box keeps the task small while the connection is open.
         Box::pin(admission.close(connection)).await;

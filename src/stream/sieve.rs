@@ -33,14 +33,19 @@ impl UnroutedForwardFilter {
     pub fn drops(&self, topic: &str) -> bool {
         matches!(self, UnroutedForwardFilter::Open(_, is_routed) if !is_routed(topic))
     }
+
+    /// Returns the name of the state.
+    pub fn name(&self) -> &'static str {
+        match self {
+            UnroutedForwardFilter::Off => "off",
+            UnroutedForwardFilter::Closed => "closed",
+            UnroutedForwardFilter::Open(..) => "open",
+        }
+    }
 }
 
 impl std::fmt::Debug for UnroutedForwardFilter {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(match self {
-            UnroutedForwardFilter::Off => "off",
-            UnroutedForwardFilter::Closed => "closed",
-            UnroutedForwardFilter::Open(..) => "open",
-        })
+        f.write_str(self.name())
     }
 }

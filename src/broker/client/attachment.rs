@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
+use super::OutputSourceConnection;
 use atomic_waker::AtomicWaker;
 use parking_lot::Mutex;
 use rumormq_access::origin::ClientConnectionInfo;
@@ -68,6 +69,7 @@ pub struct ConnectionSignal {
     pub(in crate::broker) waiting: AtomicBool,
     /// Whether a write to the socket has failed.
     write_failed: AtomicBool,
+    pub(super) source: OutputSourceConnection,
     close: Mutex<Option<BrokerCloseReason>>,
     /// The tasks that wait until the received packets are handled. `None` if no task reads the connection.
     followers: Mutex<Option<Vec<oneshot::Sender<()>>>>,

@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use rumormq_machine::clock;
+use rumormq_machine::{clock, event};
 use rumormq_mqtt::message::QueuedMessage;
 use rumormq_session::saved::SavedSessionState;
 use rumormq_storage::backlog::{BlockStore, PackedBacklog};
@@ -141,7 +141,7 @@ impl PackedOfflineSessions {
     fn set_packed(&self, client: &Arc<Client>, is_asleep: bool) {
         if client.is_asleep.swap(is_asleep, Relaxed) != is_asleep {
             let state = if is_asleep { "asleep" } else { "woken" };
-            tracing::trace!(target: "rumormq::custody", machine = "session", state, "a new state");
+            event::reached("session", state);
             self.registry.upgrade().inspect(|registry| registry.update_unpacked_index(client));
         }
     }

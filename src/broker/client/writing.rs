@@ -2,6 +2,7 @@
 
 use std::io::{self, IoSlice};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use rumormq_session::SentPacketCounts;
@@ -28,7 +29,7 @@ pub struct WriteStats {
 }
 
 /// Identifies the connection whose packets caused output for a client. It has only four bytes, because every client has
-/// one, so two connections may collide, but rarely do.
+/// one, so the numbers repeat. A collision only changes when output is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OutputSourceConnection(u32);
 
@@ -37,9 +38,17 @@ impl OutputSourceConnection {
     /// more.
     pub const NONE: OutputSourceConnection = OutputSourceConnection(0);
 
-    /// Derives a connection's identifier from the address of its signal.
-    pub fn of(signal: &Arc<ConnectionSignal>) -> OutputSourceConnection {
-        OutputSourceConnection((Arc::as_ptr(signal).addr() >> 4) as u32)
+    /// Returns the identifier of the connection that has this signal.
+    pub fn of(signal: &ConnectionSignal) -> OutputSourceConnection {
+        signal.source
+    }
+}
+
+impl Default for OutputSourceConnection {
+    /// Returns the identifier for a new connection. Its address in memory would not repeat in a simulation.
+    fn default() -> OutputSourceConnection {
+        static NEXT: AtomicU32 = AtomicU32::new(1);
+        OutputSourceConnection(NEXT.fetch_add(1, Ordering::Relaxed))
     }
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use rumormq_access::edge::{edge_name, edge_session_client_id};
 use rumormq_access::lane::EdgePriorityLane;
 use rumormq_access::{ConnectDenial, Identity};
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_machine::clock;
 use rumormq_mqtt::codec;
 use rumormq_mqtt::codec::packet::{
@@ -302,6 +303,7 @@ impl ClientConnector {
         if connect.clean_start && state.record.expiry.is_zero() {
             state.session.make_transient();
         }
+        SessionEvent::emit(client.id(), || SessionChange::Opened { is_present });
         self.context.trace_opened(client, &mut state, is_present);
         self.context.metrics.packets_out.connack.inc();
         self.delivery.note_retained_in_queue(client, &state.session, batch.now);

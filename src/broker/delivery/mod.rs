@@ -25,7 +25,7 @@ use rumormq_session::{
     DeliveryOptions, DropReason, LatestOnly, MessageSource, Session, SessionDeliveryOutcome, SubscriptionCopy,
 };
 use rumormq_storage::backlog::{
-    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, NoLongerOwedReason,
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, MessageEvent, NoLongerOwedReason,
 };
 
 use crate::broker::auth::ClientAccessControl;
@@ -359,7 +359,10 @@ fn note_unsent(
         })
     };
     match unsent {
-        SessionDeliveryOutcome::Queued => batch.has_sealed |= context.page_backlog(client, state),
+        SessionDeliveryOutcome::Queued => {
+            MessageEvent::added(frames.publish(), BacklogReceiver::Client(client.id()));
+            batch.has_sealed |= context.page_backlog(client, state);
+        }
         SessionDeliveryOutcome::PassedOver if let Some(publish) = frames.publish() => {
             keep_skipped_at_origin(state, client.id(), context, publish, frames.application().topic, batch);
         }

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rumormq_custody::SessionCatchUpRange;
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::Stamp;
 use rumormq_machine::clock::{self, InstantWallConverter};
 use rumormq_mqtt::topic::SubscriptionFilter;
@@ -155,7 +156,9 @@ impl SessionInstaller {
                 self.storage.track_restored(client, &mut state, number, *saved);
             }
             SessionSnapshotSource::Move(missing) => state.session.finish_arrival(missing),
-            SessionSnapshotSource::Replica(_) | SessionSnapshotSource::Backup => {
+            SessionSnapshotSource::Replica(_) => state.session.finish_arrival(&[]),
+            SessionSnapshotSource::Backup => {
+                SessionEvent::emit(client.id(), || SessionChange::Imported);
                 state.session.finish_arrival(&[])
             }
         }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use rumormq_custody::SessionCatchUpRange;
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::Stamp;
 use rumormq_machine::clock::{self, InstantWallConverter};
 use rumormq_session::saved::SavedSessionState;
@@ -27,6 +28,7 @@ impl SessionInstaller {
             SessionSnapshotSource::Disk(number, Box::new(SavedSessionState::of(&image.body))),
         );
         self.create_from_snapshot(image, Stamp(claim), source)?;
+        SessionEvent::emit(&client, || SessionChange::Restored);
         let installed = self.sessions.find(&client);
         if let Some(client) = installed.as_ref().filter(|_| is_changed || may_be_behind) {
             let mut state = client.lock();
@@ -123,7 +125,7 @@ impl SessionInstaller {
             }
         }
         cluster.readers.watch(id);
-        tracing::debug!(client = id, %of, "the session is restored from its replica");
+        SessionEvent::emit(id, || SessionChange::Revived { of });
         continued.map(|()| true)
     }
 }

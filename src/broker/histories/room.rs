@@ -10,6 +10,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::event::NodeEvent;
+use rumormq_machine::event;
 use rumormq_storage::backlog::BacklogUsage;
 
 use super::Histories;
@@ -137,6 +139,7 @@ impl Histories {
                 break;
             };
             let (of_page, oldest) = self.end_oldest_page(&part.key, now);
+            event::emit(|| NodeEvent::RecordsEvicted { history: part.key.history.to_string() });
             (part.oldest, part.bytes, freed) = (oldest, part.bytes.saturating_sub(of_page), freed + of_page);
             sizes.entry(part.key.history.clone()).and_modify(|size| *size = size.saturating_sub(of_page));
             if self

@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 
+use rumormq_machine::event;
 use rumormq_storage::store::{StateFile, StoreChanges, StoreError, StoreTable};
 use serde::{Deserialize, Serialize};
 
@@ -67,7 +68,7 @@ impl OfflineMessageBundles {
             let readable =
                 decode_bundled_messages(bundle).fold(Vec::new(), |bytes, it| append_store_value(bytes, &it));
             let is_whole = readable == bundle;
-            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "restored", "a new state");
+            event::reached("bundle", "restored");
             self.stored.insert(decode_number_key(key)?, readable);
             is_whole.then_some(())
         })

@@ -19,17 +19,25 @@ use crate::cluster::delivery::forward::StoredForwardStreamKey;
 impl BrokerStorage {
     /// Returns how many changes of sessions, retained messages and delayed messages are not on disk yet.
     pub fn unsaved(&self) -> usize {
-        let unsaved = &self.unsaved;
-        let entries = unsaved.retained.len() + unsaved.access.lock().len();
-        let of_cluster = self.context.cluster().map_or(0, |cluster| {
-            let streams = &cluster.streams;
-            let pins = streams.lock_retention_pins().unsaved();
-            pins + streams.unsaved_forwards() + cluster.shared.with_backlogs(|it| it.unsaved())
-        });
-        let changed = entries + self.delayed.unsaved() + unsaved.sessions.len() + of_cluster;
+        self.unsaved_by_part().map(|(_, count)| count).sum()
+    }
+
+    /// Like [`BrokerStorage::unsaved`], for each part that has such changes.
+    pub fn unsaved_by_part(&self) -> impl Iterator<Item = (&'static str, usize)> {
+        let (unsaved, cluster) = (&self.unsaved, self.context.cluster());
+        let parts = [
+            ("saver of retained messages", unsaved.retained.len()),
+            ("saver of access entries", unsaved.access.lock().len()),
+            ("saver of pins", cluster.map_or(0, |it| it.streams.lock_retention_pins().unsaved())),
+            ("saver of forwards", cluster.map_or(0, |it| it.streams.unsaved_forwards())),
+            ("saver of groups", cluster.map_or(0, |it| it.shared.with_backlogs(|it| it.unsaved()))),
+            ("saver of delayed messages", self.delayed.unsaved()),
+            ("saver of sessions", unsaved.sessions.len()),
+        ];
         // Read `under_way` last: a change is counted there before it leaves its list of unsaved changes, so none is
         // missed.
-        changed + unsaved.under_way.load(Ordering::Acquire)
+        let under_way = ("saver of a batch", unsaved.under_way.load(Ordering::Acquire));
+        parts.into_iter().chain([under_way]).filter(|(_, count)| *count > 0)
     }
 
     /// Adds to `changes` what has changed since the last call, and the next part of `full_sync`.

@@ -8,7 +8,7 @@ use rumormq_network::Peer;
 use rumormq_router::MatchedReceivers;
 use rumormq_session::IncomingPublishAction;
 use rumormq_session::ack_ring::{AckSlot, OwedAck};
-use rumormq_storage::backlog::trace_publish_identity;
+use rumormq_storage::backlog::MessageEvent;
 use rumormq_stream::{Receipt, WaitingPublisher};
 use rumormq_wire::forward::ForwardTargetGroups;
 
@@ -51,7 +51,7 @@ impl PublishPipeline {
         {
             let numbered = cluster.streams.next_publication(retained, urgent.as_ref());
             let name = cluster.streams.publish_id(numbered);
-            trace_publish_identity(name, application.topic.as_str(), application.payload);
+            MessageEvent::named(name, application.topic.as_str(), application.payload);
             (publication, publish) = (Some(numbered), Some(name));
         }
         // Mark the publish as seen by its No Local publisher. Another node may also have the publisher's session and

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use rumormq_access::acl::AclRefusal;
 use rumormq_access::callout::actions::CalloutAction;
 use rumormq_custody::NodePhase;
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::Stamp;
 use rumormq_machine::clock;
 use rumormq_mqtt::codec::packet::{QoS, ReasonCode};
@@ -224,6 +225,7 @@ impl PublishPipeline {
             .cluster()
             .map(|cluster| cluster.handovers.will_retain_order(client.id(), connected, batch.now));
         let Some(at) = place.unwrap_or(Some(RetainedWriteOrder::Now)) else { return };
+        SessionEvent::emit(client.id(), || SessionChange::WillPublished { connected });
         will.into_message(batch.now).with_application(|application| {
             client.tell(|payload_max| {
                 trace::message(Happening::WillPublished, Some(client.id()), application, payload_max)

@@ -21,8 +21,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::RwLock;
 use rumormq_custody::NodePhase;
+use rumormq_custody::event::RetainedEvent;
 use rumormq_gossip::{Entry, Stamp};
-use rumormq_machine::clock;
+use rumormq_machine::{clock, event};
 use rumormq_mqtt::message::ApplicationMessage;
 use rumormq_mqtt::topic::{Topic, TopicFilter};
 use rumormq_router::{RetainedSlot, RetainedTrie};
@@ -409,6 +410,7 @@ impl RetainedStore {
         source: RetainedSource,
         time: HybridTime,
     ) -> Option<Entry> {
+        event::emit_frequent(|| RetainedEvent { topic: topic.as_str().into(), stamp: entry.stamp() });
         let former = self.topics.place(topic);
         let number = match source {
             RetainedSource::Published => {

@@ -14,7 +14,7 @@ use rumormq_rules::{
     Births, EDGE_CLIENT_USER_PROPERTY, EDGE_TIME_USER_PROPERTY, PublishFields, Row, RowId, RowOrigin,
     RuleEvent, RuleFailure, RuleInput, RulePublishProperties, SqlRule, Value,
 };
-use rumormq_storage::backlog::trace_publish_identity;
+use rumormq_storage::backlog::MessageEvent;
 use smallvec::SmallVec;
 
 use super::RuleRunner;
@@ -177,7 +177,7 @@ impl RuleRunner {
         rule.counts.rows.fetch_add(rows.len() as u64, Relaxed);
         for keys in &rule.sinks {
             for name in rows.iter().filter_map(|row| self.append_sink_row(&keys.rows, row.clone())) {
-                trace_publish_identity(name, keys.rows.filter.as_str(), input.payload);
+                MessageEvent::named(name, keys.rows.filter.as_str(), input.payload);
             }
         }
         Ok(rows.len())

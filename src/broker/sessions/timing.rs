@@ -3,6 +3,7 @@
 use std::sync::{Arc, Weak};
 use std::time::Instant;
 
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_machine::clock;
 
 use super::Sessions;
@@ -42,6 +43,7 @@ impl Sessions {
                 client = client.id(),
                 "the connection is closed, for another node has published its will"
             );
+            SessionEvent::emit(client.id(), || SessionChange::ClosingForWill);
             attachment.signal.close(BrokerCloseReason::Kicked { between_frames: true });
         }
     }

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use rumormq_custody::event::NodeEvent;
 use rumormq_gossip::{
     Digest, Event, Head, Incarnation, IncarnationId, MemberState, MemberStatus, Node, RestartReason, SetId,
 };
@@ -357,6 +358,10 @@ impl SetReplication {
                 }
             }
             Event::Member { replica: incarnation_id, from, to } => {
+                rumormq_machine::event::emit(|| NodeEvent::Verdict {
+                    member: incarnation_id.clone(),
+                    state: to,
+                });
                 counters.member_transitions.with_label_values(&[state_label(to)]).inc();
                 let is_later = |other: &IncarnationId| {
                     other.name == incarnation_id.name && other.incarnation > incarnation_id.incarnation

@@ -5,6 +5,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use bytes::BytesMut;
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_machine::clock;
 use rumormq_mqtt::codec;
 use rumormq_mqtt::codec::packet::{
@@ -125,8 +126,10 @@ impl<T: ClientTransport> ConnectionTask<T> {
                 );
                 self.broker.connector.disconnect(client, *epoch, ending, batch);
                 let closing = self.signal.closing().map(DisconnectReason::of_close);
+                let reason = closing.unwrap_or_else(|| stop.disconnect_reason());
+                SessionEvent::emit(client.id(), || SessionChange::Closed { reason: reason.label() });
                 self.broker.intake.note_disconnected(&Disconnected {
-                    reason: closing.unwrap_or_else(|| stop.disconnect_reason()),
+                    reason,
                     client: client.id(),
                     peer,
                     detail: stop.detail(),

@@ -4,13 +4,14 @@ use std::future::pending;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::event::NodeEvent;
 use rumormq_custody::saver::{
     BatchChangesForKeeper, DeferredChanges, DiskState, PendingByBatch, ReplicaSendWindow, ReplicaSyncState,
     SaveProgress, SaveTracker, SyncPolicy,
 };
 use rumormq_machine::activity::{PeriodicWorkWatch, report_missed_wakeup};
 use rumormq_machine::clock::{self, InstantWallConverter};
-use rumormq_machine::{spawn, wakeups};
+use rumormq_machine::{event, spawn, wakeups};
 use rumormq_storage::store::StoreChanges;
 use tokio::sync::{mpsc, oneshot};
 
@@ -166,8 +167,11 @@ impl PersistenceDriver {
         }
         let is_tick = now >= self.tick_at;
         if is_tick {
-            if self.is_asleep && self.broker.storage.unsaved() > 0 && !self.activity.is_active() {
-                report_missed_wakeup("saver");
+            if self.is_asleep
+                && let Some((part, _)) = self.broker.storage.unsaved_by_part().next()
+                && !self.activity.is_active()
+            {
+                report_missed_wakeup(part);
             }
             self.activity.begin_round();
         }
@@ -446,7 +450,7 @@ impl PersistenceDriver {
         let keeper = self.saver.replica.as_ref().map(ReplicaSendWindow::state);
         let (former_disk, former) = std::mem::replace(&mut self.shown, (disk, keeper));
         if let Some(disk) = disk.filter(|disk| Some(disk.name()) != former_disk.map(DiskState::name)) {
-            tracing::trace!(target: "rumormq::custody", machine = "saver", state = disk.name(), "a new state");
+            event::reached("saver", disk.name());
             self.broker.storage.note_disk(disk == DiskState::Working);
             if let Some((writer, _)) = self.disk.as_ref().zip(former_disk) {
                 writer.log_state(disk);
@@ -464,7 +468,12 @@ impl PersistenceDriver {
         if keeper != former {
             self.broker.context.activity.note();
             let state = keeper.map_or("no keeper", ReplicaSyncState::name);
-            tracing::trace!(target: "rumormq::custody", machine = "saver", state, "a new state");
+            event::reached("saver", state);
+            event::emit(|| {
+                NodeEvent::Replica(
+                    self.replica.as_ref().map(|(target, _)| target.keeper().clone()).zip(keeper),
+                )
+            });
             let is_awaited = keeper.is_some_and(ReplicaSyncState::is_awaited);
             if former.is_some_and(ReplicaSyncState::is_awaited) && !is_awaited && !self.has_ended {
                 // The keeper may continue the sessions in its replica, so these are ready for a merge.

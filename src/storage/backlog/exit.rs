@@ -1,24 +1,12 @@
-//! The one function that is told of each removal of acknowledged messages. It reports losses, and traces all removals.
-//!
-//! The log has these events under the target `rumormq::custody`:
-//!
-//! | event | level | fields |
-//! |---|---|---|
-//! | a message gets its publish identifier | trace | `publish`, `topic`, and `crc32` of the payload |
-//! | messages leave a place | debug for a loss, else trace | `exit`, `reason`, `kind`, `receiver`, `messages`, `publishes`, and for a loss `certain` |
-//! | a loss is [unknown](super::UnknownLoss) | debug | `exit`, `reason`, `kind`, `receiver`, and the key `notice` |
-//! | a state machine reaches a state | trace | `machine`, `state` |
+//! The one function that is told of each removal of acknowledged messages. It reports losses, and emits an event for each removal.
 
 use std::fmt;
 
-use rumormq_mqtt::message::PublishId;
+use rumormq_machine::event;
 use rumormq_mqtt::topic::SubscriptionFilter;
 use strum::IntoStaticStr;
-use tracing::Level;
 
-use super::{BlockStore, CountedPublishIds, LossReason};
-
-pub(crate) const BACKLOG_REMOVAL_LOG_TARGET: &str = "rumormq::custody";
+use super::{BlockStore, CountedPublishIds, LossReason, MessageEvent};
 
 /// The reason why acknowledged messages are removed from a backlog or buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,59 +66,43 @@ impl BlockStore {
         receiver: BacklogReceiver<'_>,
         publishes: impl FnOnce() -> CountedPublishIds,
     ) {
-        if matches!(exit, BacklogRemovalReason::Loss(_) | BacklogRemovalReason::PossibleLoss(_))
-            || tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE)
-        {
-            std::hint::cold_path();
-            self.report_messages_removed(exit, receiver, &publishes());
+        let removed = |publishes| MessageEvent::Removed { why: exit, receiver: receiver.into(), publishes };
+        let (BacklogRemovalReason::Loss(reason) | BacklogRemovalReason::PossibleLoss(reason)) = exit else {
+            return event::emit_frequent(|| removed(publishes()));
+        };
+        std::hint::cold_path();
+        let publishes = publishes();
+        if publishes.count() > 0 {
+            self.losses.add(
+                (reason, exit == BacklogRemovalReason::Loss(reason)),
+                receiver.to_string(),
+                &publishes,
+            );
+            event::emit(|| removed(publishes));
         }
     }
+}
 
-    #[cold]
-    fn report_messages_removed(
-        &self,
-        exit: BacklogRemovalReason,
-        receiver: BacklogReceiver<'_>,
-        publishes: &CountedPublishIds,
-    ) {
-        let (kind, messages) = (receiver.kind(), publishes.count());
-        let (exit, reason) = match exit {
-            _ if messages == 0 => return,
+impl BacklogRemovalReason {
+    /// Returns whether the removal is reported, as a certain or a possible loss.
+    pub fn is_loss(self) -> bool {
+        matches!(self, BacklogRemovalReason::Loss(_) | BacklogRemovalReason::PossibleLoss(_))
+    }
+
+    /// Returns the words for the kind of removal and for its reason.
+    pub fn labels(self) -> (&'static str, Option<&'static str>) {
+        match self {
             BacklogRemovalReason::Receipt => ("receipt", None),
-            BacklogRemovalReason::End(reason) => ("end", Some(reason.label())),
+            BacklogRemovalReason::End(reason) => ("end", Some(reason.into())),
             BacklogRemovalReason::Loss(reason) | BacklogRemovalReason::PossibleLoss(reason) => {
-                let certain = matches!(exit, BacklogRemovalReason::Loss(_));
-                self.losses.add((reason, certain), receiver.to_string(), publishes);
-                let (exit, reason) = ("loss", reason.label());
-                return tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, certain, kind, %receiver, messages, %publishes, "messages are lost");
+                ("loss", Some(reason.label()))
             }
-        };
-        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, exit, reason, kind, %receiver, messages, %publishes, "messages leave their place");
-    }
-}
-
-/// Logs a message's publish identifier with its topic and checksum, because later trace events show only the
-/// identifier.
-#[inline(always)]
-pub fn trace_publish_identity(publish: PublishId, topic: &str, payload: &[u8]) {
-    #[cold]
-    fn trace(PublishId { origin, number }: PublishId, topic: &str, payload: &[u8]) {
-        let crc32 = crc32fast::hash(payload);
-        tracing::trace!(target: BACKLOG_REMOVAL_LOG_TARGET, publish = %format_args!("{origin:x}:{number}"), topic, crc32, "a publish has its number");
-    }
-    if tracing::enabled!(target: BACKLOG_REMOVAL_LOG_TARGET, Level::TRACE) {
-        trace(publish, topic, payload);
-    }
-}
-
-impl NoLongerOwedReason {
-    fn label(self) -> &'static str {
-        self.into()
+        }
     }
 }
 
 impl BacklogReceiver<'_> {
-    fn kind(self) -> &'static str {
+    pub(super) fn kind(self) -> &'static str {
         match self {
             BacklogReceiver::Client(_) => "client",
             BacklogReceiver::Group(share) if share.share.is_some() => "group",
@@ -160,6 +132,8 @@ impl fmt::Display for BacklogReceiver<'_> {
 
 #[cfg(test)]
 mod tests {
+    use rumormq_mqtt::message::PublishId;
+
     use super::*;
 
     #[test]

@@ -33,6 +33,11 @@ impl CountedPublishIds {
         self.count
     }
 
+    /// Returns the publish identifiers that are known.
+    pub fn names(&self) -> impl Iterator<Item = PublishId> {
+        self.names.iter()
+    }
+
     /// Adds other messages.
     pub fn add(&mut self, other: &CountedPublishIds) {
         self.names.add(&other.names);

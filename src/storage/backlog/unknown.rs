@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use parking_lot::Mutex;
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::event;
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-use super::LossReason;
-use super::exit::BACKLOG_REMOVAL_LOG_TARGET;
+use super::{BacklogReceiver, LossReason, MessageEvent};
 
 /// The most clients that a notice names, and the most bytes of each identifier.
 const NAMED_SESSIONS_MAX: (usize, usize) = (16, 128);
@@ -107,7 +107,7 @@ impl UnknownLosses {
         client: Option<&str>,
     ) {
         let (node, label) = (start.name.as_str(), reason.label());
-        let (kind, receiver) = client.map_or(("node", node), |client| ("client", client));
+        let receiver = client.map_or(BacklogReceiver::Node(node), BacklogReceiver::Client);
         let sessions = client.map(|it| it[..it.floor_char_boundary(NAMED_SESSIONS_MAX.1)].to_owned());
         let notice = UnknownLoss {
             node: node.to_owned(),
@@ -122,7 +122,11 @@ impl UnknownLosses {
         let own = format!("{}{start}/{label}", UnknownLoss::PREFIX);
         let last = shown.iter().filter(|(_, it)| it.node == node).nth(NOTICES_PER_NODE_MAX - 1);
         let key = last.filter(|_| !shown.contains_key(&own)).map_or(own, |(key, _)| key.clone());
-        tracing::debug!(target: BACKLOG_REMOVAL_LOG_TARGET, exit = "unknown", reason = label, kind, receiver, messages = 0, notice = key, "messages may be lost");
+        event::emit(|| MessageEvent::MayBeLost {
+            why: reason,
+            receiver: receiver.into(),
+            notice: key.clone(),
+        });
         shown.entry(key.clone()).or_insert_with(|| notice.clone()).join(notice);
         unshared.insert(key.clone(), shown[&key].clone());
     }

@@ -1,7 +1,7 @@
 //! Balances each pair of an acknowledged message and a receiver. The receiver has got the message, or has ended its
 //! session by its own choice, or a node has announced the loss of this very message for this very receiver.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rumormq::codec::packet::QoS;
 
@@ -11,7 +11,7 @@ use super::{Broken, Judge};
 use crate::harness::boxes::QUEUE_GROUP;
 use crate::harness::device::{CREW, FLAWED, Habit, ORDERS, ROW_READER, WORKERS};
 use crate::harness::features::{Feature, LATEST_ONLY};
-use crate::harness::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
+use crate::harness::history::{Connection, DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::harness::journal::{Exit, Name};
 use crate::harness::nodes::name_of;
 use crate::harness::operator::Fault;
@@ -115,6 +115,8 @@ impl Judge<'_> {
             for device in receivers.filter(|device| is_due(history, message, *device)) {
                 if self.is_lost(id, device) {
                     self.find_lost(id, device);
+                } else if self.is_cut_short(id, device) {
+                    self.find_about(id, Broken::CutShort, device, history.message(id, device));
                 }
             }
             let (group, members) = match message.kind {
@@ -143,6 +145,25 @@ impl Judge<'_> {
         }
     }
 
+    /// Finds the messages that later ones of their publisher have passed on the way to a persistent session. Each has no holder
+    /// any more, or will arrive out of order. After a fault that may have destroyed it, its report may still come.
+    pub(super) fn passed_messages(&mut self, device: DeviceId) {
+        let (history, mut passed) = (self.history, BTreeSet::new());
+        for (id, message) in history.messages.iter().enumerate().rev() {
+            let &[(sent, on)] = &message.sent[..] else { continue };
+            let line = (on, message.kind, message.qos);
+            if !history.arrivals(message, device).is_empty() {
+                passed.insert(line);
+            } else if passed.contains(&line)
+                && history.is_awaited_in_order(message, device)
+                && !self.excuses.may_come_late(device, sent)
+                && self.is_lost(id, device)
+            {
+                self.find_lost(id, device);
+            }
+        }
+    }
+
     /// Returns whether a message has not arrived at a device, and has no excuse.
     fn is_lost(&self, id: MessageId, device: DeviceId) -> bool {
         let (history, message) = (self.history, &self.history.messages[id]);
@@ -156,8 +177,27 @@ impl Judge<'_> {
             AllStateLost => self.excuses.is_all_lost_after(message.sent[0].0),
             Expired if message.expiry_secs.is_some() => self.may_expire(id, device),
             Replaced if self.latest_only_topic(message, device).is_some() => self.is_replaced(id, device),
-            Evicted if is_reader && history.room == Room::Tight => self.may_be_evicted(id, device),
+            Evicted if is_reader && history.room == Room::Tight => self.is_evicted(id, device),
         })
+    }
+
+    /// Returns whether a message has ended with a clean session, whose connection its node has closed because of its will.
+    fn is_cut_short(&self, id: MessageId, device: DeviceId) -> bool {
+        let (history, message) = (self.history, &self.history.messages[id]);
+        let (sent, origin) = (message.sent[0].0, history.connections[message.sent[0].1].node);
+        let is_plain = matches!(message.kind, Kind::Direct(_) | Kind::Broadcast)
+            && message.expiry_secs.is_none()
+            && self.latest_only_topic(message, device).is_none();
+        let is_owed_on = |it: &Connection| {
+            it.subscribed.is_some_and(|at| self.excuses.known_at(at, (origin, it.node)) < sent)
+                && it.ended.is_some_and(|(ended, _)| message.acknowledged.is_some_and(|at| at < ended))
+        };
+        is_plain
+            && history.devices[device] == Habit::Transient
+            && history.arrivals(message, device).is_empty()
+            && history.connections_of(device).any(|(_, it)| is_owed_on(it) && history.is_closed_for_will(it))
+            && !self.exits.is_lost_for(&history.payload(id), device)
+            && !self.is_destroyed(id, device)
     }
 
     /// Returns whether a message may have waited until its expiry, which each node on the way rounds to whole seconds.
@@ -167,20 +207,16 @@ impl Judge<'_> {
         !self.excuses.had_chance(id, device, due) || self.excuses.is_skewed(&(message.sent[0].0..due + 1))
     }
 
-    /// Returns whether a record may have been deleted for lack of room, before a reader has begun or with a gap that it was told of.
-    fn may_be_evicted(&self, id: MessageId, reader: DeviceId) -> bool {
+    /// Returns whether a node has deleted records since this one, and the reader has begun after that or was told of a gap.
+    fn is_evicted(&self, id: MessageId, reader: DeviceId) -> bool {
         let (history, sent) = (self.history, self.history.messages[id].sent[0].0);
+        let Some(evicted) = history.evictions().filter(|at| *at >= sent).min() else { return false };
         let own = || history.connections_of(reader);
-        let gaps =
-            history.gaps.iter().filter(|(_, on, _)| history.connections[*on].device == reader).map(|it| it.0);
         // One notice stands for all gaps until the next record.
         let records = own().flat_map(|(on, _)| &history.arrivals_on[on]).map(|(at, _)| *at);
-        let since = records.filter(|at| *at < sent).max().unwrap_or(0);
-        let beginnings = own().filter_map(|(_, it)| it.subscribed).filter(|at| *at >= sent);
-        gaps.filter(|at| *at >= since)
-            .chain(beginnings)
-            .min()
-            .is_some_and(|at| !self.excuses.had_chance(id, reader, at))
+        let since = records.filter(|at| *at < evicted).max().unwrap_or(0);
+        history.gaps.iter().any(|(at, on, _)| history.connections[*on].device == reader && *at >= since)
+            || own().any(|(_, it)| it.subscribed >= Some(sent))
     }
 
     /// Returns the `latest_only` topic of a message for a device, as a kind.
@@ -222,7 +258,18 @@ impl Judge<'_> {
 
     fn find_lost(&mut self, id: MessageId, device: DeviceId) {
         let exits: String = self.exits.with(&self.history.payload(id)).map(|it| format!("; {it}")).collect();
-        self.find_about(id, Broken::Lost, device, format!("{}{exits}", self.history.message(id, device)));
+        let (history, journal) = (self.history, &self.history.journal);
+        let waits = journal
+            .names_of(&history.payload(id))
+            .iter()
+            .flat_map(|(_, name)| journal.waits.get(name))
+            .flatten();
+        let place =
+            match waits.filter(|it| history.is_receiver(device, &it.event.name)).max_by_key(|it| it.at) {
+                Some(last) => format!("it has last entered the session's queue on n{}", last.node),
+                None => "it has not entered the session's queue".to_owned(),
+            };
+        self.find_about(id, Broken::Lost, device, format!("{}: {place}{exits}", history.message(id, device)));
     }
 
     /// Returns whether a message may have been destroyed with a node or a session, and that is reported.

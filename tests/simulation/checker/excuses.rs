@@ -5,9 +5,9 @@ use std::ops::Range;
 use super::destruction::Destruction;
 use super::reach::{NEW_LINE, is_apart, overlap, starts_empty};
 use crate::harness::boxes::QUEUE_GROUP;
-use crate::harness::device::{CREW, Habit, ORDERS};
+use crate::harness::device::{CREW, ORDERS};
 use crate::harness::features::Feature;
-use crate::harness::history::{Connection, DeviceId, End, History, Incident, Kind, Message, MessageId};
+use crate::harness::history::{DeviceId, End, History, Incident, Kind, Message, MessageId};
 use crate::harness::journal::Exit;
 use crate::harness::nodes::name_of;
 use crate::harness::operator::Fault;
@@ -32,14 +32,14 @@ pub struct Excuses<'a> {
     pub(super) destructions: Vec<Destruction>,
     /// The times in which a node without state has reached no member.
     unjoined: Vec<(HostId, Range<Millis>)>,
-    /// The times in which a device may have gone on with an older replica of its session.
-    older_replicas: Vec<(DeviceId, Range<Millis>)>,
+    /// The [forks](Excuses::find_forks) of each device's session.
+    forks: Vec<Vec<Range<Millis>>>,
     /// The times in which a node may reach no place of a session.
-    splits: Vec<Range<Millis>>,
+    pub(super) splits: Vec<Range<Millis>>,
     /// Those of the splits that are not only between sites.
-    splits_in_sites: Vec<Range<Millis>>,
+    pub(super) splits_in_sites: Vec<Range<Millis>>,
     /// The times in which a node was away while another one was, too.
-    outages: Vec<Range<Millis>>,
+    pub(super) outages: Vec<Range<Millis>>,
 }
 
 /// Returns the part of a node's own state that a fault destroys, by the time at which it was changed. A killed process
@@ -195,10 +195,10 @@ impl<'a> Excuses<'a> {
         }
         let splits_in_sites = joined(splits.clone());
         splits.extend(cuts_of_sites);
-        let (splits, older_replicas) = (joined(splits), Vec::new());
+        let (splits, forks) = (joined(splits), Vec::new());
         let mut excuses =
-            Excuses { history, destructions, unjoined, older_replicas, splits, splits_in_sites, outages };
-        excuses.older_replicas = excuses.find_older_replicas();
+            Excuses { history, destructions, unjoined, forks, splits, splits_in_sites, outages };
+        excuses.forks = (0..history.devices.len()).map(|device| excuses.find_forks(device)).collect();
         excuses.attribute_destructions();
         excuses
     }
@@ -333,60 +333,18 @@ impl<'a> Excuses<'a> {
         })
     }
 
-    /// Returns the end of the partition or outage in which a device has connected to a node in this time, if that node may
-    /// have reached neither the session's node nor a current replica.
-    fn misses_session_until(&self, device: DeviceId, node: HostId, time: &Range<Millis>) -> Option<Millis> {
-        let history = self.history;
-        let is_remote = history.devices[device].is_remote();
-        let stays_in_site = history.has(Feature::ThinLines) && !is_remote;
-        let splits = if stays_in_site { &self.splits_in_sites } else { &self.splits };
-        let end = splits.iter().chain(&self.outages).filter(|it| overlap(it, time)).map(|it| it.end).max()?;
-        let earlier = Vec::from_iter(
-            history.connections.iter().filter(|it| it.device == device && it.asked < time.start),
-        );
-        // An attempt may have moved the session, although its CONNACK has not arrived.
-        let mut visits = earlier[earlier.iter().rposition(|it| it.opened.is_some()).unwrap_or(0)..].iter();
-        let is_hidden = history.faults_in(time.clone()).any(|it| history.hides_replicas(it));
-        let is_out_of_reach = |it: &Incident, owner: HostId| {
-            // Another node may have taken the session over from one that was away.
-            let has_moved = it.node == owner
-                && (it.fault.ends_process()
-                    || is_apart(it) && (owner != node || it.time.end > it.time.start + TAKEOVER));
-            is_hidden && (has_moved || history.parts(it, owner, node) && overlap(&history.lasting(it), time))
-        };
-        let is_missed = |visit: &Connection| {
-            history.site_of(visit.node) != history.site_of(node)
-                || history.faults_in(visit.asked..time.end).any(|it| is_out_of_reach(it, visit.node))
-        };
-        (is_remote && (is_hidden || history.layout.is_some()) || visits.any(|it| is_missed(it)))
-            .then_some(end)
-    }
-
-    /// Returns whether a device that has connected to a node in this time may have found no session, although one exists.
-    pub fn may_miss_session(&self, device: DeviceId, node: HostId, time: &Range<Millis>) -> bool {
-        self.misses_session_until(device, node, time).is_some()
-    }
-
-    /// For a device behind a box, the session is that of the box at the hub. A bridge moves by itself.
-    fn find_older_replicas(&self) -> Vec<(DeviceId, Range<Millis>)> {
-        let history = self.history;
-        let direct = history.connections.iter().filter(|it| !history.devices[it.device].is_remote());
-        let uplinks = history.uplinks.iter().map(|(at, device)| (*at, *device, 0));
-        let bridges = history.devices_with(Habit::Bridged).into_iter();
-        let bridges = bridges
-            .flat_map(|device| self.splits.iter().chain(&self.outages).map(move |it| (it.start, device, 0)));
-        let attempts = direct.map(|it| (it.asked, it.device, it.node)).chain(uplinks).chain(bridges);
-        let older = attempts.filter_map(|(asked, device, node)| {
-            let end = self.misses_session_until(device, node, &(asked..asked + history.notice))?;
-            Some((device, history.troubled_since(asked)..end + 2 * history.notice))
-        });
-        older.collect()
-    }
-
     /// Returns whether a delivery at this time may be unknown to the replica with which the device's session has gone on, or to
     /// the session that this replica was made of.
     pub fn is_on_older_replica(&self, device: DeviceId, delivered: Millis) -> bool {
-        self.older_replicas.iter().any(|(it, time)| *it == device && time.contains(&delivered))
+        self.forks[device].iter().any(|time| time.contains(&delivered))
+    }
+
+    /// Returns whether a message of this time, or the report of its loss, may still come although later messages have arrived.
+    pub fn may_come_late(&self, device: DeviceId, sent: Millis) -> bool {
+        let ever = 0..Millis::MAX;
+        self.has_destruction(&ever)
+            || self.is_damaged(&ever)
+            || self.forks[device].iter().any(|it| it.end > sent)
     }
 
     /// Returns whether a message had its chance to reach a device before `until`: a later one of its publisher's connection

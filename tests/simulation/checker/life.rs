@@ -1,12 +1,19 @@
 //! Tells what has happened to the message or the session of a finding, at its clients and inside the nodes.
 
+use rumormq_custody::event::NodeEvent;
+use rumormq_custody::saver::ReplicaSyncState;
+use rumormq_gossip::MemberState;
+
 use super::Finding;
 use super::balance::Exits;
 use crate::harness::history::{DeviceId, History, MessageId, Seconds};
+use crate::harness::journal::{Noted, name_of_publish};
 use crate::harness::world::Millis;
 
-/// The time before a publish from which the receiver's session is told, too.
+/// The time before a publish, or before the faults around it, from which the receiver's session is told, too.
 const BEFORE: Millis = 10_000;
+/// An attempt that ends within this time has reached no node.
+const REFUSED_WITHIN: Millis = 10;
 /// The most lines of a life.
 const LINES_MAX: usize = 80;
 
@@ -21,24 +28,56 @@ pub fn life(history: &History, finding: &Finding) -> String {
         lines.push((incident.time.start, format!("n{node}: FAULT {fault:?}")));
         lines.push((incident.time.end, format!("n{node}: {fault:?} is over")));
     }
+    let names = finding.message.map_or(&[][..], |id| history.journal.names_of(&history.payload(id)));
+    let is_told = |it: &&Noted<NodeEvent>| match &it.event {
+        NodeEvent::Verdict { state, .. } => *state == Some(MemberState::Dead),
+        NodeEvent::Replica(replica) => !matches!(replica, Some((_, ReplicaSyncState::Completing(_)))),
+        NodeEvent::TookOver { .. } => true,
+        NodeEvent::SharedAgain { publishes, .. } => {
+            publishes.names().any(|it| names.iter().any(|(_, name)| *name == name_of_publish(it)))
+        }
+        NodeEvent::RecordsEvicted { .. } => false,
+    };
+    lines.extend(
+        history
+            .journal
+            .decisions
+            .iter()
+            .filter(is_told)
+            .map(|it| (it.at, format!("n{}: {:?}", it.node, it.event))),
+    );
     if let Some(id) = finding.message {
         let (own, sent) = (of_message(history, id, device), history.messages[id].sent[0].0);
         let arrived = history.arrivals(&history.messages[id], device).last().copied();
-        lines.retain(|(at, _)| (sent.saturating_sub(BEFORE)..=arrived.unwrap_or(Millis::MAX)).contains(at));
+        lines.retain(|(at, _)| {
+            (history.troubled_since(sent).saturating_sub(BEFORE)..=arrived.unwrap_or(Millis::MAX))
+                .contains(at)
+        });
         lines.extend(own);
     }
     lines.sort_by_key(|(at, _)| *at);
-    let shown = lines.iter().take(LINES_MAX).map(|(at, text)| format!("  {} {text}\n", Seconds(*at)));
-    let rest = (lines.len() > LINES_MAX).then(|| format!("  and {} more\n", lines.len() - LINES_MAX));
+    // A stopped run ends with its breach.
+    let skipped = lines.len().saturating_sub(LINES_MAX);
+    let shown = lines
+        .iter()
+        .skip(if history.is_stopped { skipped } else { 0 })
+        .take(LINES_MAX)
+        .map(|(at, text)| format!("  {} {text}\n", Seconds(*at)));
+    let rest = (skipped > 0).then(|| format!("  {skipped} lines are left out\n"));
     let message = finding.message.map_or(String::new(), |id| format!("message {id} and "));
     format!("the life of {message}the session of d{device}:\n{}", String::from_iter(shown.chain(rest)))
 }
 
 fn of_session(history: &History, device: DeviceId) -> Vec<Line> {
-    let client = history.client_id(device);
-    let notes = history.journal.notes.iter().filter(|it| it.client == client);
-    let mut lines = Vec::from_iter(notes.map(|it| (it.at, format!("n{}: {}", it.node, it.text))));
+    let mut lines =
+        Vec::from_iter(history.changes_of(device).map(|it| (it.at, format!("n{}: {:?}", it.node, it.event))));
     for (id, connection) in history.connections.iter().enumerate().filter(|(_, it)| it.device == device) {
+        // A node that is down refuses a connection at once.
+        if connection.opened.is_none()
+            && connection.ended.is_some_and(|(at, _)| at < connection.asked + REFUSED_WITHIN)
+        {
+            continue;
+        }
         lines.push((connection.asked, format!("d{device}: CONNECT {id} to n{}", connection.node)));
         let opened =
             |(at, is_present)| (at, format!("d{device}: CONNACK {id}, Session Present {is_present}"));
@@ -58,6 +97,14 @@ fn of_message(history: &History, id: MessageId, receiver: DeviceId) -> Vec<Line>
     let named = history.journal.names_of(&payload).iter().map(|(at, (origin, number))| {
         (*at, format!("n{}: the publish is {origin:x}:{number}", history.journal.origins[origin]))
     });
+    let waits = history
+        .journal
+        .names_of(&payload)
+        .iter()
+        .flat_map(|(_, name)| history.journal.waits.get(name))
+        .flatten();
+    let waits = waits.filter(|it| history.is_receiver(receiver, &it.event.name));
+    let waits = waits.map(|it| (it.at, format!("n{}: the message waits for {}", it.node, it.event.name)));
     let exits = Exits::of(history);
     let exits =
         exits.with(&payload).filter(|it| it.kind != "client" || history.is_receiver(receiver, &it.receiver));
@@ -71,5 +118,5 @@ fn of_message(history: &History, id: MessageId, receiver: DeviceId) -> Vec<Line>
     let arrivals = arrivals.filter(|(_, device, _)| is_shared || *device == receiver);
     let arrivals =
         arrivals.map(|(at, device, node)| (at, format!("d{device}: GETS the message from n{node}")));
-    sent.chain(acknowledged).chain(named).chain(exits).chain(arrivals).collect()
+    sent.chain(acknowledged).chain(named).chain(waits).chain(exits).chain(arrivals).collect()
 }

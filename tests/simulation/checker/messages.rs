@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use rumormq::codec::packet::QoS;
+use rumormq_custody::event::SessionChange;
 
 use super::excuses::FULL_LINE;
 use super::reach::{NEW_LINE, is_apart, overlap, starts_empty};
@@ -13,7 +14,6 @@ use crate::harness::boxes::BALANCER;
 use crate::harness::device::Habit;
 use crate::harness::features::Feature;
 use crate::harness::history::{DeviceId, End, Kind, MessageId};
-use crate::harness::operator::Fault;
 use crate::harness::world::Millis;
 
 /// The time by which an expiry may be late, because each node on the way counts whole seconds.
@@ -33,16 +33,6 @@ impl Judge<'_> {
                 // These arrive at least once, and at times of their own.
                 Kind::Delayed(..) | Kind::Row => continue,
                 kind if history.is_for(kind, device) => {}
-                Kind::Probe(is_subscribed) if message.from == device => {
-                    let changed = history.option_changes.get(&device).copied().unwrap_or(0);
-                    if is_unexcused!(self.tally, Subscription, is_subscribed == arrivals.is_empty(), {
-                        DestroyedReplica => self.excuses.may_revert(device, &(changed..changed + 1)),
-                        Imported => history.imports.iter().any(|at| (changed..sent).contains(at) && self.excuses.is_reported_session(device, &(changed..*at))),
-                    }) {
-                        self.find_about(id, Broken::Subscription, device, text());
-                    }
-                    continue;
-                }
                 _ => continue,
             }
             let Some(&first) = arrivals.first() else { continue };
@@ -58,11 +48,12 @@ impl Judge<'_> {
             };
             let is_doubled = message.qos != QoS::AtLeastOnce
                 && is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
-                    Resent => is_resent_after_fault(),
-                    Imported => excuses.is_imported_again(sent, first, arrivals.get(1).copied().unwrap_or(Millis::MAX)),
+                    Resent => history.is_published_again(id) && is_resent_after_fault(),
+                    Imported => waited.start < history.snapshots_taken && history.changes_of(device).any(|it| it.event == SessionChange::Imported),
                     OlderReplica => excuses.is_on_older_replica(device, first),
                     DestroyedReplica => is_reverted(),
-                    OldDirectory => excuses.is_in_old_directory(sent, first),
+                    OldDirectory => excuses.is_in_old_directory(sent, first)
+                        || history.is_restored_from_old_disk(device, sent..arrivals.get(1).map_or(Millis::MAX, |at| at + 1)),
                     Damage => excuses.may_damage(&waited),
                 });
             let before = latest.entry((on, message.kind, message.qos)).or_insert((first, id));
@@ -88,6 +79,22 @@ impl Judge<'_> {
                     device,
                     format!("{} before {}", text(), history.message(overtaken, device)),
                 );
+            }
+        }
+    }
+
+    /// Judges the messages with which a device has tested its last change of a subscription.
+    pub(super) fn probes(&mut self, device: DeviceId) {
+        let history = self.history;
+        for (id, message) in history.messages.iter().enumerate().filter(|(_, it)| it.from == device) {
+            let Kind::Probe(is_subscribed) = message.kind else { continue };
+            let (arrivals, sent) = (history.arrivals(message, device), message.sent[0].0);
+            let changed = history.option_changes.get(&device).copied().unwrap_or(0);
+            if is_unexcused!(self.tally, Subscription, is_subscribed == arrivals.is_empty(), {
+                DestroyedReplica => self.excuses.may_revert(device, &(changed..changed + 1)),
+                Imported => history.imports.iter().any(|at| (changed..sent).contains(at) && self.excuses.is_reported_session(device, &(changed..*at))),
+            }) {
+                self.find_about(id, Broken::Subscription, device, history.message(id, device));
             }
         }
     }
@@ -123,34 +130,10 @@ impl Judge<'_> {
             let (excuses, (sent, on)) = (&self.excuses, message.sent[0]);
             let (origin, waited) = (history.connections[on].node, sent..first + 1);
             let members = || arrivals.iter().map(|(_, on)| history.connections[*on].device);
-            // Any member's session may hold the job from the publish on, also while its client is offline.
-            let is_interrupted = |member: DeviceId| {
-                let visits = Vec::from_iter(
-                    history.connections_of(member).map(|(_, it)| it).filter(|it| it.asked <= first),
-                );
-                visits.iter().enumerate().any(|(index, visit)| {
-                    let moved = visits.get(index + 1).and_then(|it| it.opened).map_or(first, |(at, _)| at);
-                    let held = sent.max(visit.asked)..moved + history.notice;
-                    // Another node has the session of one that was away.
-                    let has_moved = history
-                        .faults_in(visit.asked..held.start)
-                        .any(|it| it.node == visit.node && it.fault.parts());
-                    let mut faults = history
-                        .incidents
-                        .iter()
-                        .filter(|it| history.parts(it, origin, visit.node) || has_moved && it.fault.parts());
-                    !held.is_empty()
-                        && faults.any(|it| {
-                            // A node that stutters loses contact again and again.
-                            let last = if it.fault == Fault::Stutter { it.time.end } else { it.time.start };
-                            overlap(&(it.time.start..it.ended.unwrap_or(last) + history.notice), &held)
-                        })
-                })
-            };
             if is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
-                Resent => message.sent.len() > 1,
+                Resent => message.sent.len() > 1 && history.is_published_again(id),
                 Imported => excuses.is_imported_again(sent, first, arrivals.get(1).map_or(Millis::MAX, |it| it.0)),
-                SharedAgain => history.devices_with(Habit::Sleeping).into_iter().any(is_interrupted) || excuses.is_taken_over_alive(origin, &waited),
+                SharedAgain => history.is_shared_again(id) || excuses.is_taken_over_alive(origin, &waited),
                 OlderReplica => members().any(|it| excuses.is_on_older_replica(it, first)),
                 DestroyedReplica => excuses.may_revert_node(origin, &waited),
                 OldDirectory => excuses.is_in_old_directory(sent, first),

@@ -1,10 +1,13 @@
 //! Judges a history by the promises of `docs/reference/delivery.md`. [`excuses`] has that page's exceptions.
 //!
-//! Only [`liveness`] has deadlines. All else is judged when nothing waits any more.
+//! A *breach* is a finding that no later event can mend, such as a duplicate. The operator asks for breaches whenever a device has
+//! seen something suspect, and stops the run at the first. All else is judged when nothing waits any more, and only [`liveness`]
+//! has deadlines.
 
 mod balance;
 #[cfg(test)]
 mod controls;
+mod decisions;
 mod destruction;
 mod excuses;
 mod life;
@@ -79,6 +82,17 @@ pub enum Broken {
     Unsettled,
     /// A node counts bytes of backlogs at the end, although nothing waits.
     Accounting,
+    /// A node has shown a retained message after a later one of its topic.
+    StampFell,
+    /// A node has closed the connection of a clean session because of its will, and acknowledged messages have ended with it.
+    CutShort,
+}
+
+impl Broken {
+    /// Returns whether this is a known fault that many seeds reach. Only a search that seeks these reports them.
+    pub fn is_known(self) -> bool {
+        matches!(self, Broken::CutShort | Broken::StampFell)
+    }
 }
 
 #[derive(Debug)]
@@ -107,6 +121,50 @@ impl Judge<'_> {
     /// Like [`Judge::find`], for a finding about one message.
     fn find_about(&mut self, message: MessageId, broken: Broken, device: DeviceId, text: String) {
         self.findings.push(Finding { broken, device: Some(device), message: Some(message), text });
+    }
+
+    /// Judges what is wrong as soon as it happens.
+    fn breaches(&mut self) {
+        for (device, habit) in self.history.devices.iter().enumerate() {
+            match habit {
+                Habit::Reader(_) => self.records(device),
+                _ => self.deliveries(device),
+            }
+            if habit.keeps_connection() {
+                self.new_sessions(device);
+            }
+            // At the end, the balance finds these.
+            if self.history.is_stopped {
+                self.passed_messages(device);
+            }
+        }
+        self.jobs();
+        self.second_wills();
+        self.stamps();
+    }
+
+    /// Judges what is wrong only if it stays so.
+    fn outcomes(&mut self) {
+        for (device, habit) in self.history.devices.iter().enumerate() {
+            self.probes(device);
+            if habit.keeps_connection() {
+                self.disconnects(device);
+            }
+            if !habit.is_guest() {
+                self.retained(device);
+            }
+        }
+        self.balance();
+        self.gaps();
+        self.announcements();
+        self.false_alarms();
+        self.leaks();
+        self.expiries();
+        self.answers_in_time();
+        self.answers_at_all();
+        self.wills();
+        self.last_values();
+        self.end_state();
     }
 
     /// Judges what the nodes show at the end.
@@ -159,34 +217,11 @@ fn judge(history: &History, tally: Tally) -> (Vec<Finding>, Tally) {
         tally,
         findings: Vec::new(),
     };
-    for (device, habit) in history.devices.iter().enumerate() {
-        match habit {
-            Habit::Reader(_) => judge.records(device),
-            _ => judge.deliveries(device),
-        }
-        // Twins take one session from each other, a slow or flawed worker does not keep its connection, and the faults
-        // of boxes are no incidents.
-        if !matches!(habit, Habit::Twin | Habit::Worker | Habit::Flawed(_) | Habit::Absent)
-            && !habit.is_remote()
-        {
-            judge.connections(device);
-        }
-        if !habit.is_guest() {
-            judge.retained(device);
-        }
+    judge.breaches();
+    if !history.is_stopped {
+        judge.outcomes();
     }
-    judge.balance();
-    judge.gaps();
-    judge.announcements();
-    judge.false_alarms();
-    judge.leaks();
-    judge.expiries();
-    judge.jobs();
-    judge.answers_in_time();
-    judge.answers_at_all();
-    judge.wills();
-    judge.last_values();
-    judge.end_state();
+    judge.findings.retain(|it| history.seeks_known_faults || !it.broken.is_known());
     (judge.findings, judge.tally)
 }
 

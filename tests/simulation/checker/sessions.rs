@@ -3,12 +3,14 @@
 use std::ops::Range;
 
 use rumormq::codec::packet::QoS;
+use rumormq_custody::event::{RetainedEvent, SessionChange};
 
 use super::excuses::TAKEOVER;
 use super::reach::is_apart;
 use super::tally::is_unexcused;
-use super::{Broken, Judge};
-use crate::harness::history::{Connection, ConnectionId, DeviceId, End, Incident, Kind, Seconds};
+use super::{Broken, Finding, Judge};
+use crate::harness::history::{Connection, ConnectionId, DeviceId, End, Kind, Seconds};
+use crate::harness::journal::Noted;
 use crate::harness::operator::Fault;
 use crate::harness::world::Millis;
 
@@ -16,8 +18,8 @@ use crate::harness::world::Millis;
 pub const WILL_MAX: Millis = 30_000;
 
 impl Judge<'_> {
-    /// Judges the connections of one device.
-    pub(super) fn connections(&mut self, device: DeviceId) {
+    /// Judges Session Present, on the connections of one device.
+    pub(super) fn new_sessions(&mut self, device: DeviceId) {
         let history = self.history;
         // Since when the device has had a session with its subscriptions.
         let mut since = None;
@@ -25,7 +27,7 @@ impl Judge<'_> {
             let Some((opened, is_present)) = connection.opened else { continue };
             if let Some(since) = since
                 && is_unexcused!(self.tally, SessionGone, !is_present, {
-                    OlderReplica => self.excuses.may_miss_session(device, connection.node, &(connection.asked..opened + 1)),
+                    OlderReplica => self.excuses.lacks_session_until(device, connection.node, history.changes_on(connection).first().map_or(opened, |it| it.at)).is_some(),
                     DestroyedReplica => self.excuses.may_forget(device, &(since..opened)),
                 })
             {
@@ -36,6 +38,13 @@ impl Judge<'_> {
                 .filter(|_| is_present)
                 .map(|it: Millis| it.max(history.troubled_since(connection.asked)));
             since = confirmed.or(connection.subscribed).filter(|_| history.devices[device].lasts());
+        }
+    }
+
+    /// Judges the ends of the connections of one device.
+    pub(super) fn disconnects(&mut self, device: DeviceId) {
+        let history = self.history;
+        for (id, connection) in history.connections_of(device) {
             if self.is_disconnected_without_reason(id, connection) {
                 self.find(Broken::Disconnected, device, history.connection(id));
             }
@@ -49,28 +58,23 @@ impl Judge<'_> {
         let (history, excuses, &Connection { device, node, asked, .. }) =
             (self.history, &self.excuses, connection);
         let Some((ended, end)) = connection.ended else { return false };
-        // A node that has published the will in a partition may itself be away at the heal, and tells of it later.
+        // The will may be that of the device's connection before this one.
         let has_will = || {
-            history.faults_in(asked..ended + 1).filter(|it| history.isolates(it, node)).any(|it| {
-                history.wills.iter().any(|(_, of)| *of == id)
-                    || history.announcement_qos(device).1 == QoS::AtMostOnce
-                    || it.time.start + TAKEOVER <= ended.min(it.time.end + history.notice)
-                    || excuses.may_forget(0, &(it.time.start..Millis::MAX))
-                        && history.lasting(it).end + WILL_MAX > ended
-                    || self.exits.is_lost_for(&format!("offline {id}"), 0)
+            let wills = history
+                .changes_of(device)
+                .filter(|it| matches!(it.event, SessionChange::WillPublished { .. }));
+            let mut elsewhere = wills.filter(|it| it.node != node && it.at <= ended);
+            elsewhere.any(|will| {
+                history
+                    .faults_in(will.at..ended + 1)
+                    .any(|it| is_apart(it) && history.parts(it, will.node, node))
             })
         };
-        // The other side of a partition may have published the will of the device's connection before this one.
-        let has_earlier_will = || {
-            let earlier =
-                history.connections[..id].iter().rfind(|it| it.device == device && it.opened.is_some());
-            let left =
-                earlier.and_then(|it| it.ended).filter(|(_, end)| *end != End::Goodbye).map(|(at, _)| at);
-            let heals =
-                |it: &Incident| is_apart(it) && (it.time.end..history.lasting(it).end).contains(&ended);
-            let is_unaware =
-                || ended < asked + history.notice && excuses.may_miss_session(device, node, &(asked..ended));
-            left.is_some_and(|at| history.faults_in(at..asked + 1).any(heals) || is_unaware())
+        let is_taken_over = || {
+            history
+                .changes_on(connection)
+                .iter()
+                .any(|it| it.event == SessionChange::Closed { reason: "taken_over" })
         };
         // A CONNECT that the device has given up counts as the newest when its node gets to it.
         let is_overtaken = || {
@@ -81,26 +85,37 @@ impl Judge<'_> {
         is_unexcused!(self.tally, Disconnected, end == End::Lost, {
             NodeDown => excuses.is_down_for_clients(node, asked, ended),
             FullDisk => excuses.is_full(node, &(ended..ended + 1)),
-            WillInPartition => has_will() || has_earlier_will(),
-            LateArrival => is_overtaken(),
-            NoCommonTime => excuses.is_skewed(&(asked..asked + 1)),
+            WillInPartition => history.is_closed_for_will(connection) && has_will(),
+            Imported => is_taken_over() && history.is_imported_unaware(connection),
+            LateArrival => is_taken_over() && is_overtaken(),
+            NoCommonTime => is_taken_over() && excuses.is_skewed(&(asked..asked + 1)),
         })
     }
 
-    /// Judges the wills that the first device has got.
+    /// Judges the wills with QoS 2 that the first device has got.
+    pub(super) fn second_wills(&mut self) {
+        self.judge_wills(Broken::SecondWill, |judge, id, qos, times| {
+            qos == QoS::ExactlyOnce && judge.is_will_doubled(id, times)
+        });
+    }
+
+    /// Judges whether the first device has got the right wills.
     pub(super) fn wills(&mut self) {
+        self.judge_wills(Broken::FalseWill, |judge, id, _, times| {
+            judge.is_will_false(&judge.history.connections[id], times)
+        });
+        self.judge_wills(Broken::MissingWill, |judge, id, qos, times| {
+            qos != QoS::AtMostOnce && judge.is_will_missing(id, times)
+        });
+    }
+
+    /// Calls `is_broken` for each connection, with the QoS of its will and the times at which that has arrived.
+    fn judge_wills(&mut self, broken: Broken, is_broken: fn(&Self, ConnectionId, QoS, &[Millis]) -> bool) {
         let history = self.history;
         let all = history.connections.iter().enumerate();
         for (id, connection) in all.filter(|(_, it)| !history.devices[it.device].is_guest()) {
-            let times: Vec<Millis> =
-                history.wills.iter().filter(|(_, of)| *of == id).map(|(at, _)| *at).collect();
-            let (_, qos) = history.announcement_qos(connection.device);
-            let faults = [
-                (Broken::SecondWill, qos == QoS::ExactlyOnce && self.is_will_doubled(connection, &times)),
-                (Broken::FalseWill, self.is_will_false(connection, &times)),
-                (Broken::MissingWill, qos != QoS::AtMostOnce && self.is_will_missing(id, &times)),
-            ];
-            if let Some((broken, _)) = faults.into_iter().find(|it| it.1) {
+            let times = Vec::from_iter(history.wills.iter().filter(|(_, of)| *of == id).map(|(at, _)| *at));
+            if is_broken(self, id, history.announcement_qos(connection.device).1, &times) {
                 let times: Vec<_> = times.iter().map(|at| Seconds(*at).to_string()).collect();
                 let text = format!("{} has wills at [{}]", history.connection(id), times.join(", "));
                 self.find(broken, connection.device, text);
@@ -108,8 +123,19 @@ impl Judge<'_> {
         }
     }
 
-    fn is_will_doubled(&self, connection: &Connection, times: &[Millis]) -> bool {
-        let Some(&first) = times.first() else { return false };
+    /// Judges the order in which each process has shown the retained messages of a topic.
+    pub(super) fn stamps(&mut self) {
+        for Noted { at, node, event: (RetainedEvent { topic, stamp }, highest) } in
+            &self.history.journal.fallen_stamps
+        {
+            let text = format!("{} n{node} shows {stamp:?} for {topic}, after {highest:?}", Seconds(*at));
+            let device = topic.split_once('/').and_then(|(_, device)| device.parse().ok());
+            self.findings.push(Finding { broken: Broken::StampFell, device, message: None, text });
+        }
+    }
+
+    fn is_will_doubled(&self, id: ConnectionId, times: &[Millis]) -> bool {
+        let (Some(&first), connection) = (times.first(), &self.history.connections[id]) else { return false };
         let (history, excuses, node) = (self.history, &self.excuses, connection.node);
         let ended = connection.ended.map_or(first, |(at, _)| at);
         let time = ended.min(first)..first + 1;
@@ -128,7 +154,8 @@ impl Judge<'_> {
             })
         };
         is_unexcused!(self.tally, SecondWill, times.len() > 1, {
-            SecondWill => is_on_both_sides(ended) || is_on_both_sides(first) || returned.is_some_and(is_on_both_sides) || is_before_crash(),
+            SecondWill => history.journal.names_of(&format!("offline {id}")).len() > 1
+                && (is_on_both_sides(ended) || is_on_both_sides(first) || returned.is_some_and(is_on_both_sides) || is_before_crash()),
             OlderReplica => excuses.is_on_older_replica(0, first),
             DestroyedReplica => [0, connection.device].into_iter().any(|it| excuses.may_revert(it, &time)),
             OldDirectory => excuses.is_in_old_directory(connection.asked, first),

@@ -1,7 +1,7 @@
 //! A device: a client, mostly with a persistent session, which publishes now and then, announces itself with a retained
 //! message, and has a will that takes the announcement back. The first device watches the wills of all.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,6 +19,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use crate::harness::boxes::{FROM_BOXES, QUEUE, box_of};
 use crate::harness::features::Feature;
 use crate::harness::history::{self, ConnectionId, DeviceId, End, History, Kind, Message, MessageId};
+use crate::harness::journal::Journal;
 use crate::harness::mqtt::{self, Connection, KEEP_ALIVE_SECS, Login, ack};
 use crate::harness::nodes::FAR_BROKER;
 use crate::harness::scenario::HABITS;
@@ -138,6 +139,12 @@ impl Habit {
         matches!(self, Habit::Boxed | Habit::Bridged)
     }
 
+    /// Returns whether the device's session and connection end only by its choice, or by a fault of the operator. Twins take one
+    /// session from each other, a slow or flawed worker does not keep its connection, and the faults of boxes are no incidents.
+    pub fn keeps_connection(self) -> bool {
+        !matches!(self, Habit::Twin | Habit::Worker | Habit::Flawed(_) | Habit::Absent) && !self.is_remote()
+    }
+
     /// Returns whether the session outlives its connection.
     pub fn lasts(self) -> bool {
         !matches!(
@@ -174,6 +181,10 @@ pub struct Plant {
     pub cut_sites: Vec<usize>,
     /// The nodes that get too little of their processors.
     pub starved: BTreeSet<HostId>,
+    /// Whether a device has seen a duplicate, a gap, a wrong order or a new session since the operator has last looked.
+    pub is_suspect: bool,
+    /// The newest message that each device has got, by its publisher, kind and QoS.
+    pub newest: BTreeMap<(DeviceId, DeviceId, Kind, QoS), MessageId>,
     /// The number of bulky messages.
     pub bulky: usize,
     /// The nodes that have acknowledged a publish since the operator has emptied this.
@@ -202,6 +213,16 @@ pub struct Device {
 
 fn now() -> Millis {
     world::running().expect("a device runs on a machine").1
+}
+
+/// Returns whether a device lacks a message that was published before this one in the same way, and no report explains that.
+/// `before` is the last such message that the device has got.
+fn has_passed_another(history: &History, id: MessageId, before: Option<MessageId>, device: DeviceId) -> bool {
+    let line = |it: &Message| (it.from, it.kind, it.qos);
+    let between = (before.map_or(0, |it| it + 1)..id)
+        .filter(|it| line(&history.messages[*it]) == line(&history.messages[id]));
+    let mut awaited = between.filter(|it| history.is_awaited_in_order(&history.messages[*it], device));
+    awaited.any(|it| !Journal::with(|journal| journal.is_reported(&history.payload(it))))
 }
 
 impl Device {
@@ -331,6 +352,7 @@ impl Device {
     /// Repeats what the last connection has left unfinished, and announces the device.
     async fn resume(&mut self, connection: &mut Connection, is_present: bool) -> io::Result<()> {
         if !is_present {
+            self.plant.lock().is_suspect |= self.is_subscribed && self.habit.lasts();
             self.plant.lock().history.last_values.retain(|(device, _), _| *device != self.id);
             (self.unfinished, self.unreleased) = Default::default();
             (self.is_subscribed, self.option.1) = (false, false);
@@ -655,7 +677,7 @@ impl Device {
     /// Notes a message that the device's application gets.
     fn take(&self, publish: &Publish<'_>) {
         let payload = std::str::from_utf8(publish.payload).expect("all payloads are text");
-        let history = &mut self.plant.lock().history;
+        let Plant { history, is_suspect, newest, .. } = &mut *self.plant.lock();
         if let Some(topic) = publish.topic.as_ref().filter(|it| it.as_str().starts_with("status/")) {
             history.last_values.insert((self.id, topic.as_str().to_owned()), payload.to_owned());
         }
@@ -667,6 +689,12 @@ impl Device {
             None => {
                 let id = payload.split_once(':').map_or(payload, |(id, _)| id);
                 let id: MessageId = id.parse().expect("a message");
+                let Message { from, kind, qos, ref delivered, .. } = history.messages[id];
+                let before = newest.get(&(self.id, from, kind, qos)).copied();
+                let is_again = before == Some(id) || kind == Kind::Job && !delivered.is_empty();
+                *is_suspect |= before > Some(id) || is_again && qos != QoS::AtLeastOnce;
+                *is_suspect |= has_passed_another(history, id, before, self.id);
+                newest.insert((self.id, from, kind, qos), before.map_or(id, |it| it.max(id)));
                 history.messages[id].delivered.push((now(), self.connection));
                 history.arrivals_on[self.connection].push((now(), id));
                 if matches!(self.habit, Habit::Reader(_)) {
@@ -674,7 +702,9 @@ impl Device {
                 }
             }
             Some(("offline", of)) if self.id == 0 => {
-                history.wills.push((now(), of.parse().expect("a connection")))
+                let of = of.parse().expect("a connection");
+                *is_suspect |= history.wills.iter().any(|(_, earlier)| *earlier == of);
+                history.wills.push((now(), of))
             }
             Some(_) => {}
         }

@@ -10,7 +10,7 @@ use support::random::Random;
 
 use crate::harness::boxes::box_of;
 use crate::harness::device::{Habit, ROW_READER};
-use crate::harness::features::{DENIED, Feature};
+use crate::harness::features::{DENIED, Feature, LATEST_ONLY};
 use crate::harness::journal::Journal;
 use crate::harness::operator::Fault;
 use crate::harness::scenario::Room;
@@ -59,6 +59,10 @@ pub struct History {
     /// The last message of each topic below `status` that a device has got in its present session.
     pub last_values: BTreeMap<(DeviceId, String), String>,
     pub end: EndState,
+    /// Whether the run has stopped at a breach. It then has no end state, and much is still on its way.
+    pub is_stopped: bool,
+    /// Whether the [known faults](crate::checker::Broken::is_known) are findings.
+    pub seeks_known_faults: bool,
 }
 
 /// The answers of the nodes at the end.
@@ -273,6 +277,18 @@ impl History {
             (_, Kind::Direct(to) | Kind::Delayed(to, _)) => to == device,
             (_, kind) => matches!(kind, Kind::Row | Kind::Up) && device == ROW_READER,
         }
+    }
+
+    /// Returns whether a message was acknowledged, and has to reach a device's persistent session before later ones of its kind.
+    pub fn is_awaited_in_order(&self, message: &Message, device: DeviceId) -> bool {
+        let habit = self.devices[device];
+        let may_end =
+            message.expiry_secs.is_some() || self.has(Feature::LatestOnly) && LATEST_ONLY.contains(&device);
+        [Kind::Direct(device), Kind::Broadcast].contains(&message.kind)
+            && message.acknowledged.is_some()
+            && !may_end
+            && habit.lasts()
+            && !habit.is_guest()
     }
 
     /// Returns the times at which a device has got a message.

@@ -5,9 +5,12 @@ use std::process::{Command, Output};
 use std::time::Duration;
 use std::{env, fmt};
 
-use tracing_subscriber::filter::{Targets, filter_fn};
+use rumormq_machine::event;
+use tracing::Level;
+use tracing_subscriber::filter::Targets;
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::FormatTime;
+use tracing_subscriber::layer::Identity;
 use tracing_subscriber::prelude::*;
 
 use crate::harness::history::Seconds;
@@ -19,8 +22,8 @@ const ISOLATED: &str = "RUMORMQ_ISOLATED";
 /// A history fails if its time does not pass for this long, because a task loops without waiting.
 const STANDSTILL_MAX: Duration = Duration::from_secs(30);
 
-/// The number of a node's last lines about clients that its panic prints.
-const NOTES_OF_PANIC: usize = 20;
+/// The number of a node's last events that its panic prints.
+const EVENTS_OF_PANIC: usize = 20;
 
 /// Returns the name of the test that runs on this thread.
 pub fn this_test() -> String {
@@ -48,7 +51,7 @@ pub fn run_if_isolated(history: impl FnOnce(u64) + Send) -> bool {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
         report(panic);
-        eprint!("{}", journal::Journal::last_notes(NOTES_OF_PANIC));
+        eprint!("{}", journal::Journal::last_events(EVENTS_OF_PANIC));
         std::process::exit(101);
     }));
     std::thread::spawn(|| {
@@ -62,8 +65,9 @@ pub fn run_if_isolated(history: impl FnOnce(u64) + Send) -> bool {
         let filter: Targets = filter.parse().expect("LOG is a filter such as rumormq=debug");
         tracing_subscriber::fmt::layer().with_timer(WorldTime).with_filter(filter)
     });
-    let recorder = journal::Recorder.with_filter(filter_fn(journal::Recorder::wants));
-    tracing_subscriber::registry().with(recorder).with(log).init();
+    // Nodes emit their events only while a filter asks for them.
+    let events = Identity::new().with_filter(Targets::new().with_target(event::TARGET, Level::TRACE));
+    tracing_subscriber::registry().with(events).with(log).init();
     std::thread::scope(|scope| {
         scope.spawn(|| {
             seeded_entropy::seed_thread(seed);

@@ -1,19 +1,18 @@
-//! Reads the nodes' logs under the target `rumormq::custody`: the names of publishes, the exits by which messages leave
-//! their places, and the states that state machines reach. It also keeps what any module logs about a client.
+//! Keeps the [events](rumormq_machine::event) of all nodes, each with its node and its time.
 
+use std::any::Any;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use tracing::field::{Field, Visit};
-use tracing::{Event, Level, Metadata, Subscriber};
-use tracing_subscriber::Layer;
-use tracing_subscriber::layer::Context;
+use rumormq_custody::event::{NodeEvent, RetainedEvent, SessionChange, SessionEvent};
+use rumormq_gossip::Stamp;
+use rumormq_machine::event::{Event, PartEvent};
+use rumormq_mqtt::message::PublishId;
+use rumormq_storage::backlog::{BacklogRemovalReason, MessageEvent, NamedReceiver};
 
 use crate::harness::history::Seconds;
 use crate::harness::world::{self, HostId, Millis};
-
-const TARGET: &str = "rumormq::custody";
 
 /// The origin of a publish, and its number there.
 pub type Name = (u64, u64);
@@ -24,19 +23,28 @@ pub struct Journal {
     names: BTreeMap<u32, Vec<(Millis, Name)>>,
     /// The machine of each origin.
     pub origins: BTreeMap<u64, HostId>,
+    /// The receivers for which each publish has had to wait.
+    pub waits: BTreeMap<Name, Vec<Noted<NamedReceiver>>>,
     pub exits: Vec<Exit>,
-    /// How often each state was reached, by `machine/state`.
-    pub states: BTreeMap<String, u64>,
-    pub notes: Vec<Note>,
+    /// The publishes that a report of a loss names.
+    lost: BTreeSet<Name>,
+    /// The changes of the sessions, by client identifier.
+    pub sessions: BTreeMap<Box<str>, Vec<Noted<SessionChange>>>,
+    pub decisions: Vec<Noted<NodeEvent>>,
+    /// The highest stamp that each process has shown for a topic. A process is its machine and the time of its start.
+    stamps: BTreeMap<(HostId, Millis, Box<str>), Stamp>,
+    /// The retained messages that a process has shown after later ones, with the stamps of these.
+    pub fallen_stamps: Vec<Noted<(RetainedEvent, Stamp)>>,
+    /// How often each state machine has reached each state.
+    pub states: BTreeMap<(&'static str, &'static str), u64>,
 }
 
-/// A line that a node has logged about a client.
+/// An event with its time and its node.
 #[derive(Clone, Debug)]
-pub struct Note {
+pub struct Noted<E> {
     pub at: Millis,
     pub node: HostId,
-    pub client: String,
-    pub text: String,
+    pub event: E,
 }
 
 /// Messages that have left their place on a node.
@@ -70,7 +78,12 @@ impl Journal {
 
     /// Returns what was recorded since [`Journal::begin`].
     pub fn so_far() -> Journal {
-        OPEN.with_borrow(Option::clone).expect("the journal has begun")
+        Journal::with(|journal| journal.clone())
+    }
+
+    /// Like [`Journal::so_far`], without a copy. No node may run meanwhile.
+    pub fn with<T>(call: impl FnOnce(&mut Journal) -> T) -> T {
+        OPEN.with_borrow_mut(|journal| call(journal.as_mut().expect("the journal has begun")))
     }
 
     /// Like [`Journal::so_far`], and records nothing more.
@@ -78,19 +91,28 @@ impl Journal {
         OPEN.take().expect("the journal has begun")
     }
 
-    /// Returns the last lines that the running node has logged about clients. A panic calls this, so it never panics.
-    pub fn last_notes(count: usize) -> String {
-        let node = world::running().map(|(node, _)| node);
-        let notes =
-            OPEN.with(|open| Some(open.try_borrow().ok()?.as_ref()?.notes.clone())).unwrap_or_default();
-        let own = Vec::from_iter(notes.iter().filter(|it| Some(it.node) == node));
+    /// Returns the last changes of sessions and decisions on the running node. A panic calls this, so it never panics.
+    pub fn last_events(count: usize) -> String {
+        let journal = OPEN.with(|open| open.try_borrow().ok()?.clone()).unwrap_or_default();
+        let changes = journal.sessions.iter().flat_map(|(client, all)| {
+            all.iter().map(move |it| (it.at, it.node, format!("{client}: {:?}", it.event)))
+        });
+        let decisions = journal.decisions.iter().map(|it| (it.at, it.node, format!("{:?}", it.event)));
+        let running = world::running().map(|(node, _)| node);
+        let mut own = Vec::from_iter(changes.chain(decisions).filter(|(_, node, _)| Some(*node) == running));
+        own.sort_by_key(|(at, ..)| *at);
         let last = own[own.len().saturating_sub(count)..].iter();
-        last.map(|it| format!("  {} n{}: {}: {}\n", Seconds(it.at), it.node, it.client, it.text)).collect()
+        last.map(|(at, node, text)| format!("  {} n{node}: {text}\n", Seconds(*at))).collect()
     }
 
     /// Returns when the message with this payload has got which names. It gets one each time it is published.
     pub fn names_of(&self, payload: &str) -> &[(Millis, Name)] {
         self.names.get(&crc32fast::hash(payload.as_bytes())).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns whether the loss of the message with this payload is reported, for any receiver.
+    pub fn is_reported(&self, payload: &str) -> bool {
+        self.names_of(payload).iter().any(|(_, name)| self.lost.contains(name))
     }
 
     pub fn losses(&self) -> impl Iterator<Item = &Exit> {
@@ -102,45 +124,82 @@ impl Journal {
         self.exits.iter().filter(|it| it.is_loss() || it.exit == "unknown")
     }
 
-    fn record(&mut self, (node, at): (HostId, Millis), Fields(mut fields): Fields) {
-        if let Some(client) = fields.remove("client") {
-            let message = fields.remove("message").unwrap_or_default();
-            let details = fields.iter().map(|(name, value)| format!(" {name}={value}"));
-            return self.notes.push(Note { at, node, client, text: message + &String::from_iter(details) });
+    /// Records an event of the running process, which has begun at `started`. A missed wake-up fails any history, also one
+    /// without a journal.
+    pub fn observe(started: Millis, event: &dyn Event) {
+        let (Some((node, at)), event) = (world::running(), event as &dyn Any) else { return };
+        if let Some(PartEvent::MissedWakeup(part)) = event.downcast_ref() {
+            panic!("{} n{node}: a sweep has found work for the {part}, so a wake-up is missing", Seconds(at));
         }
-        let mut take = |name| fields.remove(name).unwrap_or_default();
-        let (machine, publish, exit) = (take("machine"), take("publish"), take("exit"));
-        let withdrawn = take("withdrawn");
-        if !withdrawn.is_empty() {
-            self.exits
-                .iter_mut()
-                .filter(|it| it.notice == withdrawn)
-                .for_each(|it| it.exit = "withdrawn".to_owned());
-        } else if !machine.is_empty() {
-            *self.states.entry(format!("{machine}/{}", take("state"))).or_default() += 1;
-        } else if !publish.is_empty() {
-            let names = self.names.entry(take("crc32").parse().expect("a checksum")).or_default();
-            names.extend(names_in(&publish).map(|name| (at, name)));
-            self.origins.extend(names_in(&publish).map(|(origin, _)| (origin, node)));
-        } else if !exit.is_empty() {
-            let (reason, kind, receiver) = (take("reason"), take("kind"), take("receiver"));
-            let messages = take("messages").parse().expect("a count");
-            let publishes = names_in(&take("publishes")).collect();
-            let is_certain = take("certain") == "true";
-            self.exits.push(Exit {
+        OPEN.with_borrow_mut(|journal| {
+            journal.iter_mut().for_each(|it| it.record(Noted { at, node, event }, started))
+        });
+    }
+
+    fn record(&mut self, Noted { at, node, event }: Noted<&dyn Any>, started: Millis) {
+        if let Some(event) = event.downcast_ref::<MessageEvent>() {
+            self.record_message(Noted { at, node, event });
+        } else if let Some(SessionEvent { client, change }) = event.downcast_ref() {
+            self.sessions.entry(client.clone()).or_default().push(Noted { at, node, event: change.clone() });
+        } else if let Some(decision) = event.downcast_ref::<NodeEvent>() {
+            self.decisions.push(Noted { at, node, event: decision.clone() });
+        } else if let Some(shown) = event.downcast_ref::<RetainedEvent>() {
+            let highest = self.stamps.entry((node, started, shown.topic.clone())).or_default();
+            self.fallen_stamps.extend((shown.stamp < *highest).then(|| Noted {
                 at,
                 node,
-                exit,
-                reason,
-                is_certain,
-                kind,
-                receiver,
-                messages,
-                publishes,
-                notice: take("notice"),
-            });
+                event: (shown.clone(), *highest),
+            }));
+            *highest = shown.stamp.max(*highest);
+        } else if let Some(PartEvent::Reached { machine, state }) = event.downcast_ref() {
+            *self.states.entry((machine, state)).or_default() += 1;
         }
     }
+
+    fn record_message(&mut self, Noted { at, node, event }: Noted<&MessageEvent>) {
+        let exit = |exit: &str, reason: &str, receiver: &NamedReceiver| Exit {
+            at,
+            node,
+            exit: exit.to_owned(),
+            reason: reason.to_owned(),
+            kind: receiver.kind.to_owned(),
+            receiver: receiver.name.clone(),
+            ..Exit::default()
+        };
+        match event {
+            MessageEvent::Named { publish, crc32, .. } => {
+                self.names.entry(*crc32).or_default().push((at, name_of_publish(*publish)));
+                self.origins.insert(publish.origin, node);
+            }
+            MessageEvent::Added { publish, receiver } => self
+                .waits
+                .entry(name_of_publish(*publish))
+                .or_default()
+                .push(Noted { at, node, event: receiver.clone() }),
+            MessageEvent::Removed { publishes, .. } if publishes.count() == 0 => {}
+            MessageEvent::Removed { why, receiver, publishes } => {
+                self.lost.extend(publishes.names().take_while(|_| why.is_loss()).map(name_of_publish));
+                self.exits.push(Exit {
+                    is_certain: matches!(why, BacklogRemovalReason::Loss(_)),
+                    messages: publishes.count(),
+                    publishes: publishes.names().map(name_of_publish).collect(),
+                    ..exit(why.labels().0, why.labels().1.unwrap_or_default(), receiver)
+                })
+            }
+            MessageEvent::MayBeLost { why, receiver, notice } => {
+                self.exits.push(Exit { notice: notice.clone(), ..exit("unknown", why.label(), receiver) })
+            }
+            MessageEvent::NoticeWithdrawn { notice } => self
+                .exits
+                .iter_mut()
+                .filter(|it| it.notice == *notice)
+                .for_each(|it| it.exit = "withdrawn".to_owned()),
+        }
+    }
+}
+
+pub fn name_of_publish(PublishId { origin, number }: PublishId) -> Name {
+    (origin, number)
 }
 
 impl Exit {
@@ -154,55 +213,5 @@ impl fmt::Display for Exit {
         let Exit { at, node, exit, reason, kind, receiver, messages, .. } = self;
         write!(f, "{} n{node}: {exit} of {messages} for {kind} {receiver}", Seconds(*at))?;
         if reason.is_empty() { Ok(()) } else { write!(f, " ({reason})") }
-    }
-}
-
-/// Returns the names in a text such as `9f3a:1-5 9f3a:8`.
-fn names_in(text: &str) -> impl Iterator<Item = Name> {
-    text.split_whitespace().flat_map(|range| {
-        let (origin, numbers) = range.split_once(':').expect("an origin and numbers");
-        let origin = u64::from_str_radix(origin, 16).expect("an origin");
-        let (first, last) = numbers.split_once('-').unwrap_or((numbers, numbers));
-        let [first, last] = [first, last].map(|number| number.parse::<u64>().expect("a number"));
-        (first..=last).map(move |number| (origin, number))
-    })
-}
-
-/// Writes the events that it gets into the open journal. It fails any history in which a sweep finds work.
-pub struct Recorder;
-
-impl Recorder {
-    /// Returns whether the journal has the events of this place in the code.
-    pub fn wants(place: &Metadata<'_>) -> bool {
-        place.target() == TARGET || *place.level() <= Level::DEBUG && place.fields().field("client").is_some()
-    }
-}
-
-impl<S: Subscriber> Layer<S> for Recorder {
-    fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
-        let mut fields = Fields::default();
-        event.record(&mut fields);
-        if fields.0.get("machine").is_some_and(|machine| machine == "sweep") {
-            let ((node, at), part) = (world::running().unwrap_or_default(), &fields.0["state"]);
-            panic!("{} n{node}: a sweep has found work for the {part}, so a wake-up is missing", Seconds(at));
-        }
-        OPEN.with_borrow_mut(|journal| {
-            if let Some((journal, place)) = journal.as_mut().zip(world::running()) {
-                journal.record(place, fields);
-            }
-        });
-    }
-}
-
-#[derive(Default)]
-struct Fields(BTreeMap<&'static str, String>);
-
-impl Visit for Fields {
-    fn record_str(&mut self, field: &Field, value: &str) {
-        self.0.insert(field.name(), value.to_owned());
-    }
-
-    fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
-        self.0.insert(field.name(), format!("{value:?}"));
     }
 }

@@ -21,7 +21,7 @@
 //! | [`boxes`] | are edges of the cluster, with faults of their own |
 //! | [`features`] | has the settings and clients that only some scenarios have |
 //! | [`history`] | has what the clients and the operator have done and seen |
-//! | [`journal`] | has what the nodes have logged of their custody |
+//! | [`journal`] | has the events of all nodes |
 //! | [`inspection`] | asks the nodes for their state at the end |
 
 pub mod boxes;

@@ -7,14 +7,16 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use support::random::Random;
 
+use crate::checker;
 use crate::harness::boxes::{BALANCER, Boxes};
 use crate::harness::decisions::{Change, Decisions};
 use crate::harness::device::{Habit, Plant, Stage};
 use crate::harness::features::Feature;
 use crate::harness::history::{Incident, Seconds};
+use crate::harness::journal::Journal;
 use crate::harness::nodes::Nodes;
 use crate::harness::wiring::{LINKED_WITHIN, Wiring};
-use crate::harness::world::{Contents, EPOCH_MS, HostId, Line, Millis, Starvation};
+use crate::harness::world::{Contention, Contents, EPOCH_MS, HostId, Line, Millis, Starvation};
 
 /// The most members of a cluster.
 const MEMBERS_MAX: usize = 5;
@@ -27,6 +29,9 @@ const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
 const STUTTER: Starvation = Starvation { runs: 1..8, rests: 1_000..2_000 };
 /// A node that answers everything, but late.
 const SLOW_NODE: Starvation = Starvation { runs: 5..20, rests: 50..300 };
+/// The delays of the tasks of any real machine, and of one that is starved.
+const BUSY: Contention = Contention { share: 0.02, longest: 30 };
+const STARVED: Contention = Contention { share: 0.3, longest: 8 };
 /// Each node has a replica after so many times [`History::notice`](crate::harness::history::History::notice) without faults.
 const NOTICES_UNTIL_REPLICATED: Millis = 6;
 /// The number of the step that ends a node before the calm phase.
@@ -260,12 +265,46 @@ impl Operator {
         self.nodes.world.now()
     }
 
+    /// Begins or ends the delays that the tasks of real machines have, if the scenario has these.
+    pub fn set_machines_busy(&mut self, are_busy: bool) {
+        if !self.nodes.features.contains(&Feature::RealMachines) {
+            return;
+        }
+        for node in self.nodes.members() {
+            self.nodes.world.set_contention(node, are_busy.then_some(BUSY));
+        }
+    }
+
+    /// Returns whether the history has a breach. Then no more time passes, and no further step is taken.
+    pub fn has_stopped(&self) -> bool {
+        self.plant.lock().history.is_stopped
+    }
+
+    /// Judges the history so far, if a device or a node has just seen something that needs an excuse.
+    fn look_for_breach(&mut self) {
+        let (now, Plant { history, is_suspect, .. }) = (self.now(), &mut *self.plant.lock());
+        if !std::mem::take(is_suspect)
+            && !(history.seeks_known_faults && Journal::with(|it| !it.fallen_stamps.is_empty()))
+        {
+            return;
+        }
+        self.open.values().for_each(|open| history.incidents[open.incident].time.end = now);
+        Journal::with(|journal| std::mem::swap(journal, &mut history.journal));
+        history.is_stopped = true;
+        history.is_stopped = !checker::findings(history).is_empty();
+        Journal::with(|journal| std::mem::swap(journal, &mut history.journal));
+    }
+
     /// Lets time pass, and mends the faults whose time is over.
     pub fn wait(&mut self, time: Millis) {
         let end = self.now() + time;
-        while self.now() < end {
+        while self.now() < end && !self.has_stopped() {
             let is_busy = !self.open.is_empty() || !self.rolling.0.is_empty();
             self.nodes.world.run((end - self.now()).min(if is_busy { 50 } else { 1000 }));
+            self.look_for_breach();
+            if self.has_stopped() {
+                return;
+            }
             self.boxes.review(&mut self.nodes);
             self.review_wiring();
             let now = self.now();
@@ -337,6 +376,9 @@ impl Operator {
             let open = Vec::from_iter(self.open.iter().map(|(node, it)| (node, it.fault)));
             assert!(self.now() < began + 2 * PATIENCE, "nodes do not get over their faults: {open:?}");
             self.wait(1000);
+            if self.has_stopped() {
+                return;
+            }
         }
         // A request ends with the node that has got it, and a node that waits for its keeper stops in place of leaving.
         let members = self.nodes.members();
@@ -364,6 +406,9 @@ impl Operator {
 
     /// Does a step, unless it makes no sense now.
     pub fn take(&mut self, step: Step) {
+        if self.has_stopped() {
+            return;
+        }
         let members = self.nodes.members();
         let node = members[step.choice % members.len()];
         match step.fault {
@@ -583,10 +628,12 @@ impl Operator {
             (Fault::Pause, false) => world.resume(node),
             (Fault::Stutter | Fault::SlowNode, true) => {
                 world.starve(node, Some(if fault == Fault::Stutter { STUTTER } else { SLOW_NODE }));
+                world.set_contention(node, Some(STARVED));
                 self.plant.lock().starved.insert(node);
             }
             (Fault::Stutter | Fault::SlowNode, false) => {
                 world.starve(node, None);
+                world.set_contention(node, Some(BUSY));
                 self.plant.lock().starved.remove(&node);
             }
             (Fault::HangingDisk, _) => world.disk(node).hangs = is_on,

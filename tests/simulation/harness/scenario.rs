@@ -74,6 +74,8 @@ pub struct Scenario {
     pub is_small: bool,
     /// Whether a node is dead in the calm phase, and never returns.
     pub loses_node: bool,
+    /// Whether the [known faults](checker::Broken::is_known) are findings.
+    pub seeks_known_faults: bool,
     /// The operator's steps. Those without a fault only take their time.
     pub steps: Vec<(Millis, Option<Step>)>,
 }
@@ -249,7 +251,15 @@ impl Scenario {
         let (devices, features) = (self.devices(), self.features.clone());
         let (count, is_thin) = (devices.len(), features.contains(&Feature::ThinLines));
         let (room, layout, notice) = (self.room, self.layout, self.notice());
-        let history = History { devices, features, room, layout, notice, ..History::default() };
+        let history = History {
+            devices,
+            features,
+            room,
+            layout,
+            notice,
+            seeks_known_faults: self.seeks_known_faults,
+            ..History::default()
+        };
         let plant = Arc::new(Mutex::new(Plant { history, ..Plant::default() }));
         let mut nodes = Nodes::new(self.seed, self.have_disks);
         (nodes.layout, nodes.features) = (self.layout, self.features.clone());
@@ -278,6 +288,7 @@ impl Scenario {
             is_thin || self.features.iter().any(|it| matches!(it, Feature::Edges | Feature::Bridge));
         operator.wait(if is_slow { 20_000 } else { 3_000 } + 3 * (notice - NOTICE_ON_LAN));
         operator.boxes.is_troubled = true;
+        operator.set_machines_busy(true);
         plant.lock().stage = Stage::Working;
         operator.wait(if self.is_small { 3_000 } else { 15_000 });
         operator.take_snapshots();
@@ -286,11 +297,12 @@ impl Scenario {
             step.iter().for_each(|step| operator.take(*step));
         }
         operator.finish();
+        operator.set_machines_busy(false);
         operator.wait(if self.is_small { 3_000 } else { 20_000 });
         plant.lock().stage = Stage::Settling;
         let mut history = settle(&mut operator, &plant);
         // Later events would hide a wrong end state, and waiting messages would slow the answers.
-        if checker::findings(&history).is_empty() {
+        if checker::findings(&history).iter().all(|it| it.broken.is_known()) {
             self.run_calm_phase(&mut operator, &plant);
             history = settle(&mut operator, &plant);
         }
@@ -358,13 +370,16 @@ fn settle(operator: &mut Operator, plant: &Arc<Mutex<Plant>>) -> History {
         let before = events();
         // Inspections take time, so they become rarer while nothing moves.
         operator.wait(notice + (operator.now() - moved) / 2);
+        if operator.has_stopped() {
+            return History { journal: Journal::so_far(), ..plant.lock().history.clone() };
+        }
         let is_over = operator.now() > began + SETTLE_MAX;
         if events() != before && !is_over {
             moved = operator.now();
             continue;
         }
         let history = inspect(operator, plant);
-        let findings = checker::findings(&history).len();
+        let findings = checker::findings(&history).iter().filter(|it| !it.broken.is_known()).count();
         if findings < fewest_findings {
             (moved, fewest_findings) = (operator.now(), findings);
         }

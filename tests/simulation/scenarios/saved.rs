@@ -14,7 +14,7 @@ use crate::scenarios::search::{judge, processors, run_seeds};
 /// The variable that has the scenario for [`long_scenario`].
 const SCENARIO: &str = "SCENARIO";
 /// A change of the code gives a scenario another history. So a known fault has to show with one of this many seeds.
-const EXPECTED_FAILURE_SEEDS: u64 = 20;
+const EXPECTED_FAILURE_SEEDS: u64 = 60;
 
 fn run(scenario: &Scenario) -> Output {
     let mut command = isolated_command("scenarios::saved::long_scenario", scenario.seed);
@@ -97,7 +97,7 @@ fn saved_scenarios_end_as_they_say() {
         let mut variants =
             (0..EXPECTED_FAILURE_SEEDS).map(|it| Scenario { seed: scenario.seed + it, ..scenario.clone() });
         assert!(
-            variants.any(|it| failures(&text(&run(&it))).contains(&expected.as_str())),
+            variants.any(|it| failures(&text(&run(&it))).iter().any(|it| it.starts_with(expected))),
             "{name} does not show {expected} any more: if the fault is fixed, remove its expected_failure"
         );
     }

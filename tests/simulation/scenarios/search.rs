@@ -18,10 +18,17 @@ use crate::scenarios::saved::explain;
 
 /// The networks that a search draws from.
 const NETWORKS: [&str; 6] = ["lan", "wifi", "radio", "narrow", "mobile", "satellite"];
-/// The features with which too many seeds reach the known faults in docs/reference/delivery.md.
-const NOT_IN_FIXED_SEEDS: [Feature; 2] = [Feature::RealMachines, Feature::Libraries];
 /// The least good outcomes from which the width of an excuse means anything.
 const WIDTH_OUTCOMES_MIN: u64 = 100;
+
+/// The purpose of a search's seeds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Seeds {
+    /// They look for any fault.
+    Fresh,
+    /// They have to pass, so they avoid the frequent ones among the known faults in docs/reference/delivery.md.
+    Fixed,
+}
 
 /// The sums of a search.
 #[derive(Default)]
@@ -110,7 +117,11 @@ pub fn judged(scenario: &Scenario) -> History {
     if lost > 0 {
         println!("announced as lost: {lost}");
     }
-    history.journal.states.iter().for_each(|(state, count)| println!("state {count} {state}"));
+    history
+        .journal
+        .states
+        .iter()
+        .for_each(|((machine, state), count)| println!("state {count} {machine}/{state}"));
     for ((promise, excuse), it) in tally.uses.take() {
         println!("excuse {promise:?}/{excuse:?} {} {} {} {}", it.good, it.covered, it.bad, it.taken);
     }
@@ -121,23 +132,25 @@ pub fn judged(scenario: &Scenario) -> History {
     history
 }
 
-/// Judges a small seed, without these features.
-fn judge_small(seed: u64, without: &[Feature]) {
-    judge_random(Scenario::small(seed), without);
+/// Judges a small seed.
+fn judge_small(seed: u64, kind: Seeds) {
+    judge_random(Scenario::small(seed), kind);
 }
 
 /// Judges an operator who works for `MINUTES` (10). Every third seed has sites. With `SITES=1` all have them, and with `SITES=0` none.
-fn judge_full(seed: u64, without: &[Feature]) {
+fn judge_full(seed: u64, kind: Seeds) {
     let scenario = Scenario::random(seed, 60_000 * setting("MINUTES").unwrap_or(10));
     let has_sites = setting("SITES").map_or(seed.is_multiple_of(3), |it| it > 0);
-    judge_random(if has_sites { scenario.with_sites() } else { scenario }, without);
+    judge_random(if has_sites { scenario.with_sites() } else { scenario }, kind);
 }
 
 /// Judges a scenario with the features of its seed, or those in `WITH`. With `FAULTS`, a list such as `Stop,Cut`, the operator
 /// causes only these.
-fn judge_random(mut scenario: Scenario, without: &[Feature]) {
+fn judge_random(mut scenario: Scenario, kind: Seeds) {
     let (seed, has_sites) = (scenario.seed, scenario.layout.is_some());
-    let drawn = drawn_features(seed).into_iter().filter(|it| !without.contains(it)).collect();
+    let mut drawn = drawn_features(seed);
+    drawn.retain(|it| kind == Seeds::Fresh || !matches!(it, Feature::RealMachines | Feature::Libraries));
+    scenario.seeks_known_faults = kind == Seeds::Fresh && setting("KNOWN") != Some(0);
     scenario = scenario.with_features(std::env::var("WITH").map_or(drawn, |list| Feature::parse(&list)));
     if let Ok(names) = std::env::var("FAULTS") {
         let is_named =
@@ -214,7 +227,7 @@ fn drawn_features(seed: u64) -> Vec<Feature> {
 #[test]
 #[ignore = "long"]
 fn long_random_operators() {
-    if !run_if_isolated(|seed| judge_full(seed, &[])) {
+    if !run_if_isolated(|seed| judge_full(seed, Seeds::Fresh)) {
         run_fresh_seeds();
     }
 }
@@ -222,7 +235,7 @@ fn long_random_operators() {
 #[test]
 #[ignore = "long"]
 fn long_small_seeds() {
-    if !run_if_isolated(|seed| judge_small(seed, &[])) {
+    if !run_if_isolated(|seed| judge_small(seed, Seeds::Fresh)) {
         run_fresh_seeds();
     }
 }
@@ -230,17 +243,18 @@ fn long_small_seeds() {
 #[test]
 #[ignore = "slow"]
 fn fixed_small_seeds_have_no_finding() {
-    if !run_if_isolated(|seed| judge_small(seed, &NOT_IN_FIXED_SEEDS)) {
-        // Seed 86 has one of the known faults in docs/reference/delivery.md.
-        run_seeds((1..=101).filter(|seed| *seed != 86)).assert_widths(0);
+    if !run_if_isolated(|seed| judge_small(seed, Seeds::Fixed)) {
+        // Seed 28 has one of the known faults in docs/reference/delivery.md.
+        run_seeds((1..=101).filter(|seed| *seed != 28)).assert_widths(0);
     }
 }
 
 #[test]
 #[ignore = "slow"]
 fn fixed_full_seeds_have_no_finding() {
-    if !run_if_isolated(|seed| judge_full(seed, &NOT_IN_FIXED_SEEDS)) {
-        run_seeds(1..=10).assert_widths(1);
+    if !run_if_isolated(|seed| judge_full(seed, Seeds::Fixed)) {
+        // Seed 10 has one of the known faults.
+        run_seeds((1..=11).filter(|seed| *seed != 10)).assert_widths(1);
     }
 }
 

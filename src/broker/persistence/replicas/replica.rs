@@ -7,6 +7,7 @@ use rumormq_access::SessionUser;
 use rumormq_custody::{ReplicaMetadata, SessionStreamPosition, SupersededDiskData};
 use rumormq_gossip::{IncarnationId, Stamp};
 use rumormq_machine::clock::InstantWallConverter;
+use rumormq_machine::event;
 use rumormq_mqtt::message::Message;
 use rumormq_mqtt::topic::SubscriptionFilter;
 use rumormq_session::image::MovedMessageAcceptor;
@@ -374,7 +375,7 @@ impl HeldNodeReplica {
         let bundled: Vec<_> =
             bundle.into_iter().flat_map(decode_bundled_messages).filter(|it| it.session == session).collect();
         if !bundled.is_empty() {
-            tracing::trace!(target: "rumormq::custody", machine = "bundle", state = "taken over", "a new state");
+            event::reached("bundle", "taken over");
         }
         let single = self
             .values(SESSION_QUEUE_ENTRIES_TABLE, &key)

@@ -82,7 +82,7 @@ pub enum SessionFetchStepOutcome {
 }
 
 /// The reason why a session does not arrive from its holder.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 pub enum SessionFetchFailure {
     /// The holder does not have the session, or not for this node.
     Gone,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::{IncarnationId, Stamp};
 use rumormq_machine::wakeups::wait_while;
 use rumormq_machine::{clock, spawn};
@@ -50,6 +51,10 @@ pub(super) async fn run(handovers: Arc<Handovers>, beginning: SessionFetchInput)
     if !discards && handovers.context.host.session_claim(&id).is_some() {
         driver.merge_others(std::mem::take(&mut others)).await;
     }
+    SessionEvent::emit(&id, || SessionChange::Sought {
+        former: driver.former.clone(),
+        is_found: handovers.context.host.session_claim(&id).is_some(),
+    });
     drop(driver);
     let late = handovers.arrivals.finish(&id, &finish);
     handovers.forget_unawaited_fetch(&id, None);
@@ -249,7 +254,10 @@ impl<'a> SessionFetchDriver<'a> {
                 &offer.holder.incarnation_id.name,
             );
         }
-        tracing::debug!(client = self.id, from = %offer.holder.incarnation_id, ?failed, "session not taken over");
+        SessionEvent::emit(self.id, || SessionChange::NotArrived {
+            from: offer.holder.incarnation_id.clone(),
+            why: failed.into(),
+        });
         offer.send_step(SessionOfferMessage::Declined);
     }
 }
@@ -389,7 +397,7 @@ impl IncomingSessionTransfer<'_> {
         handovers.context.counters.takeovers_arrived.inc();
         handovers.context.counters.session_move_seconds.observe(clock::since(self.began).as_secs_f64());
         handovers.context.events.note_move(SessionMoveResult::Arrived, id, &holder.incarnation_id.name);
-        tracing::debug!(client = id, from = %holder.incarnation_id, "session taken over");
+        SessionEvent::emit(id, || SessionChange::Arrived { from: holder.incarnation_id.clone() });
         Ok(())
     }
 }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_custody::{NodePhase, StreamRetentionPinId};
 use rumormq_gossip::IncarnationId;
 use rumormq_machine::clock;
@@ -129,7 +130,7 @@ impl SessionSendDriver<'_> {
             SessionSendStep::ReadClaims => SessionSendStepOutcome::Claims(self.read_claims().await),
             SessionSendStep::Reclaim(own, connected) => {
                 let claim = handovers.sets.reclaim(id, own, connected, clock::now());
-                tracing::debug!(client = id, ?claim, "session claimed again");
+                SessionEvent::emit(id, || SessionChange::Reclaimed);
                 handovers.context.host.set_claim(id, claim);
                 SessionSendStepOutcome::Done
             }
@@ -183,7 +184,7 @@ impl SessionSendDriver<'_> {
                 handovers.pins.keep_routes(id, &std::mem::take(&mut self.pins), filters);
                 handovers.context.counters.takeovers_departed.inc();
                 handovers.context.events.note_move(SessionMoveResult::Departed, id, &self.owner.name);
-                tracing::debug!(client = id, to = %self.owner, "session handed over");
+                SessionEvent::emit(id, || SessionChange::Departed { to: self.owner.clone() });
                 self.session.take().inspect(|session| session.forget());
                 SessionSendStepOutcome::Done
             }
@@ -194,7 +195,7 @@ impl SessionSendDriver<'_> {
                     handovers.pins.release_pins(&std::mem::take(&mut self.pins));
                 }
                 self.session.take().inspect(|session| session.keep());
-                tracing::debug!(client = id, to = %self.owner, "session not handed over yet");
+                SessionEvent::emit(id, || SessionChange::Kept { for_owner: self.owner.clone() });
                 let _ = timeout(SESSION_REOFFER_EVERY, self.await_new_owner_superseded()).await;
                 SessionSendStepOutcome::Done
             }

@@ -57,6 +57,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::{IncarnationId, NodeName, Stamp, Winner};
 use rumormq_machine::spawn_in;
 use rumormq_machine::wakeups::earliest;
@@ -220,7 +221,7 @@ impl Handovers {
             }
             return;
         }
-        tracing::debug!(client = id, ?own, claimed = ?claim.stamp, by = %claim.owner, "session claimed elsewhere");
+        SessionEvent::emit(id, || SessionChange::Claimed { by: claim.owner.clone() });
         if own >= claim.value.discard_below {
             let offer = HandoverMessage::Holding { id: id.into(), offer: self.context.number(), claim: own };
             self.context.send(&claim.owner, &offer);

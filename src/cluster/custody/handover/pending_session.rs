@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::{Stamp, Written};
 use rumormq_network::Peer;
 use rumormq_wire::handover::HandoverMessage;
@@ -76,6 +77,7 @@ impl Handovers {
             self.revive(id);
         }
         if is_alone {
+            SessionEvent::emit(id, || SessionChange::NotSought);
             return None;
         }
         let is_elsewhere =

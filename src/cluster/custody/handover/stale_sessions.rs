@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_custody::NodePhase;
+use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_machine::clock;
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use rumormq_machine::wakeups::{next_busy_tick, next_waiting_tick};
@@ -172,7 +173,7 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
         }
     }
     offer.send_step(SessionOfferMessage::Take { complete: false });
-    tracing::debug!(client = id, from = %holder.incarnation_id, "taking a stale session");
+    SessionEvent::emit(id, || SessionChange::Merging { from: holder.incarnation_id.clone() });
     let received = offer.receive(PUBLISH_WAIT_BEFORE_MERGE + handovers.context.session_move_timeout()).await;
     match received.map(|state| handovers.context.host.merge(id, &state)) {
         Ok(Ok(MergedSessionPart::Subscriptions { routed_by })) => {

@@ -10,7 +10,7 @@ use rumormq_custody::{
     StreamReadReply, StreamToCurrentOwner,
 };
 use rumormq_gossip::IncarnationId;
-use rumormq_machine::{clock, wakeups};
+use rumormq_machine::{clock, event, wakeups};
 use rumormq_mqtt::message::Message;
 use rumormq_wire::custody::CatchUpMessage;
 use rumormq_wire::gossip::ROUTES_SET;
@@ -218,7 +218,7 @@ impl CatchUpDriver {
         while let Some(origin) = self.origins.get_mut(&number) {
             let action = origin.reader.poll(received, may_ask, origin.round_trip, now);
             if std::mem::replace(&mut origin.state, origin.reader.state()) != origin.state {
-                tracing::trace!(target: "rumormq::custody", machine = "reader", state = origin.state, origin = number, "a new state");
+                event::reached("reader", origin.state);
             }
             let (clients, gives_up) = match action {
                 None => return,

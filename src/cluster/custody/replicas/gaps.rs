@@ -11,8 +11,8 @@ use rumormq_custody::{
     StateOnDisk,
 };
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
-use rumormq_machine::clock;
-use rumormq_storage::backlog::{LossReason, UnknownLoss};
+use rumormq_machine::{clock, event};
+use rumormq_storage::backlog::{LossReason, MessageEvent, UnknownLoss};
 use rumormq_wire::custody::CustodyMessage;
 
 use super::Replicas;
@@ -141,7 +141,7 @@ impl Replicas {
         };
         for notice in self.sets.withdraw_unknown_losses(is_void, now) {
             tracing::info!("this node is back with its state, so the warning about its end is withdrawn");
-            tracing::debug!(target: "rumormq::custody", withdrawn = notice, "a notice of a loss is withdrawn");
+            event::emit(|| MessageEvent::NoticeWithdrawn { notice });
         }
     }
 

@@ -94,6 +94,11 @@ pub enum ReplicaAnswer {
 }
 
 impl ReplicaTarget {
+    /// Returns the node that gets the replica.
+    pub fn keeper(&self) -> &IncarnationId {
+        &self.keeper
+    }
+
     /// Resolves when the keeper has answered since the last [`ReplicaTarget::answer`].
     pub async fn answered(&mut self) {
         if self.acknowledged.changed().await.is_err() {
@@ -355,7 +360,6 @@ impl Replicas {
         }
         let (keeper, me) = (keeper?, self.context.me());
         let may_resume = self.context.is_protocol_compatible(&keeper);
-        tracing::debug!(%keeper, "a new replica is started");
         let mut own = self.own.lock();
         own.silent.take_if(|(silent, _)| *silent == keeper);
         (own.keeper, own.series, own.may_resume) = (Some(keeper), own.series + 1, may_resume);

@@ -10,7 +10,7 @@ use rumormq_custody::{
     RecoveredIncarnations, RecoveryAnswer, RecoveryStage, RecoveryView, RoundAnswers, StateOnDisk,
 };
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName};
-use rumormq_machine::clock;
+use rumormq_machine::{clock, event};
 use rumormq_mqtt::topic::TopicFilter;
 use rumormq_wire::custody::{CustodyMessage, CustodyQuestion};
 use rumormq_wire::{
@@ -327,6 +327,6 @@ async fn run(replicas: Arc<Replicas>) {
         replicas.advance_lifecycle(|life| life.handle_round(&answers, outlook, now));
         replicas.context.activity.note();
         replicas.context.custody_news.notify();
-        tracing::trace!(target: "rumormq::custody", machine = "return", state = replicas.life.lock().state(), "a new state");
+        event::reached("return", replicas.life.lock().state());
     }
 }

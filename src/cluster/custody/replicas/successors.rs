@@ -17,7 +17,7 @@ use rumormq_custody::{
     UnneededRoundsByOrigin,
 };
 use rumormq_gossip::{IncarnationId, NodeName};
-use rumormq_machine::clock;
+use rumormq_machine::{clock, event};
 use rumormq_wire::custody::CustodyQuestion;
 
 use super::Replicas;
@@ -127,7 +127,7 @@ async fn ask_for_heirs(
 }
 
 fn unneeded_origins_after_round(
-    machine: &str,
+    machine: &'static str,
     successors: &mut UnneededRoundsByOrigin,
     kept: &BTreeSet<u64>,
     needed: Option<BTreeSet<u64>>,
@@ -139,7 +139,7 @@ fn unneeded_origins_after_round(
         Some(needed) if needed.is_disjoint(kept) => "quiet",
         Some(_) => "needed",
     };
-    tracing::trace!(target: "rumormq::custody", machine, state, "a new state");
+    event::reached(machine, state);
     unneeded
 }
 

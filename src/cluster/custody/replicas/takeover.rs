@@ -2,9 +2,10 @@
 
 use std::time::{Duration, Instant};
 
+use rumormq_custody::event::NodeEvent;
 use rumormq_custody::{ReplicaNumber, ReplicaSummary, SupersededDiskData, WillNews};
 use rumormq_gossip::IncarnationId;
-use rumormq_machine::clock;
+use rumormq_machine::{clock, event};
 use rumormq_rules::SinkBacklogKeys;
 use rumormq_wire::custody::{CustodyMessage, ReplicaTakeoverNotice};
 
@@ -73,7 +74,7 @@ impl Replicas {
             }
         }
         if host.replicated_clients(replica.id, 1).is_empty() {
-            tracing::debug!(of = %replica.head.of, "the sessions in the replica are taken over");
+            event::emit(|| NodeEvent::TookOver { of: replica.head.of.clone() });
             self.record_replica_takeover(&replica.head.of, now);
             host.take_rest(replica.id);
             self.sets.origins.review_heirs();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use rumormq_custody::{QuestionRoundPauseRange, SuspensionDetector, WaitAfterSuspension};
 use rumormq_gossip::IncarnationId;
-use rumormq_machine::{clock, wakeups};
+use rumormq_machine::{clock, event, wakeups};
 use rumormq_wire::custody::CustodyQuestion;
 use rumormq_wire::gossip::SESSION_CLAIMS_SET;
 
@@ -58,7 +58,7 @@ impl Replicas {
             self.context.host.note_unfollowed(replica.id);
         }
         tracing::info!(waited = ?clock::since(began), "the process has stood still, and has asked its peers before it reads from clients again");
-        tracing::trace!(target: "rumormq::custody", machine = "pulse", state = "woken", "a new state");
+        event::reached("pulse", "woken");
         !waking.is_overdue(clock::now())
     }
 }

@@ -9,7 +9,7 @@ use rumormq_gossip::IncarnationId;
 use rumormq_mqtt::message::Message;
 use rumormq_network::{Destinations, Peer};
 use rumormq_router::PeerSet;
-use rumormq_storage::backlog::{CountedPublishIds, LossReason, Overflow, trace_publish_identity};
+use rumormq_storage::backlog::{CountedPublishIds, LossReason, MessageEvent, Overflow};
 use rumormq_stream::{Receipt, confirm_all};
 use rumormq_wire::forward::{ForwardTargetGroups, OwnedGroupDelivery, PublishNumberAndStamp};
 
@@ -70,7 +70,7 @@ impl ForwardStreams {
     ) {
         let shares = Box::new(ForwardTargetGroups { only: true, list: [share].into() });
         let publication = self.next_publication(None, None);
-        trace_publish_identity(self.publish_id(publication), message.topic(), message.payload());
+        MessageEvent::named(self.publish_id(publication), message.topic(), message.payload());
         self.forward(Destinations::from_iter([(peer, Some(shares))]), publication, message, receipt, now);
     }
 

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_gossip::{IncarnationId, NodeName};
+use rumormq_machine::event;
 use rumormq_stream::UnroutedForwardFilter;
 use rumormq_wire::custody::CustodyMessage;
 
@@ -97,7 +98,7 @@ impl ForwardStreams {
                     UnroutedForwardFilter::Closed
                 }
             };
-            tracing::trace!(target: "rumormq::custody", machine = "sieve", state = ?sieve, "a new state");
+            event::reached("sieve", sieve.name());
             if let UnroutedForwardFilter::Off = sieve {
                 set(None);
             }

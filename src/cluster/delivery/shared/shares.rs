@@ -7,7 +7,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_custody::event::NodeEvent;
 use rumormq_gossip::IncarnationId;
+use rumormq_machine::event;
 use rumormq_mqtt::message::{
     DeliveryToken, DeliveryTokenOrigin, JobLeaseId, Message, PortableDeliveryToken, PublishId,
     SharedDeliveryOutcome,
@@ -318,7 +320,7 @@ impl SharedMessageStore {
                     table.held.get_mut(copy).into_iter().for_each(|kept| kept.entry.on_disk = None);
                 }
             });
-            let kept = match !self.context.is_running(&holder) {
+            let kept: Vec<SharedMessage> = match !self.context.is_running(&holder) {
                 true => {
                     let held = self.change(|table| table.held.take_held(&holder));
                     if let Some(peer) = self.context.peers.find(&holder.name) {
@@ -335,6 +337,8 @@ impl SharedMessageStore {
             };
             if !kept.is_empty() {
                 tracing::info!(%holder, messages = kept.len(), "shared messages go to other members");
+                let publishes = || kept.iter().map(|it| it.entry.message.publish).collect();
+                event::emit(|| NodeEvent::SharedAgain { holder: holder.clone(), publishes: publishes() });
                 self.context.host.share_again(kept, Some(&holder), now);
             }
         }

@@ -23,7 +23,7 @@ use tokio::task::JoinHandle;
 
 pub use disk::{Contents, Disk};
 pub use network::{Line, Network, address_of};
-pub use system::EPOCH_MS;
+pub use system::{Contention, EPOCH_MS};
 use system::{Hardware, System};
 
 /// The number of a machine.
@@ -120,6 +120,12 @@ impl World {
     /// Sets how many milliseconds the wall clock of a machine is ahead.
     pub fn set_clock(&mut self, host: HostId, ahead: i64) {
         self.hardware.entry(host).or_default().skew.store(ahead, Ordering::Relaxed);
+    }
+
+    /// Lets the tasks of a machine wait for its processors now and then, or with `None` never.
+    pub fn set_contention(&mut self, host: HostId, contention: Option<Contention>) {
+        let seeded = contention.map(|it| (it, Random::of(self.random.number(), 0)));
+        *self.hardware.entry(host).or_default().contention.lock() = seeded;
     }
 
     /// Starts the one process of a machine. It ends when `main` does.

@@ -11,16 +11,19 @@ use std::time::{Duration, Instant, SystemTime};
 
 use parking_lot::Mutex;
 use rumormq::emulation::EndId;
+use rumormq_machine::event::Event;
 use rumormq_machine::files::DirectoryFiles;
 use rumormq_machine::mdns::MdnsService;
 use rumormq_machine::socket::{SentPackets, SimulatedDatagrams, SimulatedListener, SimulatedStream};
 use rumormq_machine::{SimulatedFuture, SimulatedMachine, clock};
+use support::random::Random;
 use tokio::io::ReadBuf;
 use tokio::time::sleep;
 
 use super::disk::{Disk, Mounted};
 use super::network::{Network, address_of};
 use super::{HostId, Millis};
+use crate::harness::journal::Journal;
 
 /// The wall clock at the beginning, in milliseconds since 1970.
 pub const EPOCH_MS: u64 = 1_800_000_000_000;
@@ -33,6 +36,16 @@ pub struct Hardware {
     pub disk: Arc<Mutex<Disk>>,
     /// How many milliseconds the wall clock is ahead.
     pub skew: AtomicI64,
+    /// How its tasks are delayed, with the source of these delays.
+    pub contention: Mutex<Option<(Contention, Random)>>,
+}
+
+/// The competition of other programs for a machine's processors.
+#[derive(Clone, Copy, Debug)]
+pub struct Contention {
+    /// The share of the awaits after which a task is delayed.
+    pub share: f64,
+    pub longest: Millis,
 }
 
 /// The system calls of one process.
@@ -140,6 +153,16 @@ impl SimulatedMachine for System {
             sleep(time).await;
             disk.lock().finish();
         })
+    }
+
+    fn task_delay(&self) -> Option<Duration> {
+        let mut contention = self.hardware.contention.lock();
+        let (Contention { share, longest }, random) = contention.as_mut()?;
+        (random.share() < *share).then(|| Duration::from_millis(1 + random.number() % *longest))
+    }
+
+    fn observe(&self, event: &dyn Event) {
+        Journal::observe(self.started.1, event);
     }
 }
 

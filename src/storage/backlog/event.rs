@@ -1,0 +1,88 @@
+//! The [events](rumormq_machine::event) in the life of an acknowledged message.
+
+use rumormq_machine::event::{self, Event, TARGET};
+use rumormq_mqtt::message::PublishId;
+
+use super::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
+
+/// A change in the custody of messages.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "each variant describes its fields")]
+pub enum MessageEvent {
+    /// A message gets its publish identifier, by which later events name it. The checksum is that of its payload.
+    Named { publish: PublishId, topic: String, crc32: u32 },
+    /// A message waits for a receiver.
+    Added { publish: PublishId, receiver: NamedReceiver },
+    /// Messages that were kept for a receiver leave this node.
+    Removed { why: BacklogRemovalReason, receiver: NamedReceiver, publishes: CountedPublishIds },
+    /// A loss is [unknown](super::UnknownLoss). Its notice has the key `notice`.
+    MayBeLost { why: LossReason, receiver: NamedReceiver, notice: String },
+    /// The notice of an unknown loss has turned out to be void.
+    NoticeWithdrawn { notice: String },
+}
+
+/// A [`BacklogReceiver`] as text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NamedReceiver {
+    /// The kind, such as `client`, `group`, `sink` or `node`.
+    pub kind: &'static str,
+    /// The client identifier, or the name of any other receiver.
+    pub name: String,
+}
+
+impl From<BacklogReceiver<'_>> for NamedReceiver {
+    fn from(receiver: BacklogReceiver<'_>) -> NamedReceiver {
+        NamedReceiver { kind: receiver.kind(), name: receiver.to_string() }
+    }
+}
+
+impl MessageEvent {
+    /// Emits [`MessageEvent::Named`].
+    #[inline(always)]
+    pub fn named(publish: PublishId, topic: &str, payload: &[u8]) {
+        event::emit_frequent(|| MessageEvent::Named {
+            publish,
+            topic: topic.to_owned(),
+            crc32: crc32fast::hash(payload),
+        });
+    }
+
+    /// Emits [`MessageEvent::Added`], if the message has a publish identifier.
+    #[inline(always)]
+    pub fn added(publish: Option<PublishId>, receiver: BacklogReceiver<'_>) {
+        if let Some(publish) = publish {
+            event::emit_frequent(|| MessageEvent::Added { publish, receiver: receiver.into() });
+        }
+    }
+}
+
+impl Event for MessageEvent {
+    fn log(&self) {
+        let one = |publish: &PublishId| CountedPublishIds::one(Some(*publish));
+        match self {
+            MessageEvent::Named { publish, topic, crc32 } => {
+                tracing::trace!(target: TARGET, publish = %one(publish), topic, crc32, "a publish has its number")
+            }
+            MessageEvent::Added { publish, receiver: NamedReceiver { kind, name: receiver } } => {
+                tracing::trace!(target: TARGET, kind, %receiver, publish = %one(publish), "a message waits")
+            }
+            MessageEvent::Removed { publishes, .. } if publishes.count() == 0 => {}
+            MessageEvent::Removed { why, receiver: NamedReceiver { kind, name: receiver }, publishes } => {
+                let ((exit, reason), messages) = (why.labels(), publishes.count());
+                if why.is_loss() {
+                    let certain = matches!(why, BacklogRemovalReason::Loss(_));
+                    tracing::debug!(target: TARGET, exit, reason, certain, kind, %receiver, messages, %publishes, "messages are lost")
+                } else {
+                    tracing::trace!(target: TARGET, exit, reason, kind, %receiver, messages, %publishes, "messages leave their place")
+                }
+            }
+            MessageEvent::MayBeLost { why, receiver: NamedReceiver { kind, name: receiver }, notice } => {
+                let reason = why.label();
+                tracing::debug!(target: TARGET, exit = "unknown", reason, kind, receiver, notice, "messages may be lost")
+            }
+            MessageEvent::NoticeWithdrawn { notice } => {
+                tracing::debug!(target: TARGET, withdrawn = notice, "a notice of a loss is withdrawn")
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Finds the decision of a node that explains an outcome, and confirms it against the injected faults.
+//!
+//! For example, a job has arrived twice. That is excused if a node has given this very publish to another member, and a fault
+//! had then parted it from the job's first node. A fault alone excuses nothing, and neither does a decision without a fault.
+
+use std::ops::Range;
+
+use rumormq_custody::event::{NodeEvent, SessionChange};
+use rumormq_gossip::IncarnationId;
+
+use super::excuses::Excuses;
+use super::reach::{NEW_LINE, is_apart, overlap};
+use crate::harness::features::Feature;
+use crate::harness::history::{Connection, DeviceId, History, Incident, MessageId};
+use crate::harness::journal::{Noted, name_of_publish};
+use crate::harness::nodes::name_of;
+use crate::harness::operator::Fault;
+use crate::harness::world::{HostId, Millis};
+
+/// Returns the machine of an incarnation.
+pub fn host_of(incarnation: &IncarnationId) -> HostId {
+    let number =
+        incarnation.name.as_str().strip_prefix('n').and_then(|it| it.split_once('@')?.0.parse().ok());
+    number.filter(|it| name_of(*it) == incarnation.name).expect("the name of a simulated node")
+}
+
+impl History {
+    /// Returns the changes of the sessions in the cluster through which a device gets its messages. Those of one session are in order.
+    pub(super) fn changes_of(
+        &self,
+        device: DeviceId,
+    ) -> impl DoubleEndedIterator<Item = &Noted<SessionChange>> {
+        self.journal
+            .sessions
+            .iter()
+            .filter(move |(client, _)| self.is_receiver(device, client))
+            .flat_map(|(_, all)| all)
+    }
+
+    /// Returns the changes on a connection's node from its CONNACK until the node has ended it. The last one says why.
+    pub(super) fn changes_on(&self, connection: &Connection) -> Vec<&Noted<SessionChange>> {
+        let own = self
+            .changes_of(connection.device)
+            .filter(|it| it.node == connection.node && it.at >= connection.asked);
+        let open = own.skip_while(|it| !matches!(it.event, SessionChange::Opened { .. }));
+        let until = connection.ended.map_or(Millis::MAX, |(at, _)| at + CLOCKS_APART);
+        open.take_while(|it| it.at <= until).collect()
+    }
+
+    /// Returns whether a connection's node has closed it, because another node had published its will.
+    pub(super) fn is_closed_for_will(&self, connection: &Connection) -> bool {
+        self.changes_on(connection).iter().any(|it| it.event == SessionChange::ClosingForWill)
+    }
+
+    /// Returns whether a fault has kept two nodes apart at this time, or so shortly before it that they cannot know better.
+    fn were_parted(&self, one: HostId, other: HostId, at: Millis) -> bool {
+        self.faults_in(at..at + 1).any(|it| self.parts(it, one, other))
+    }
+
+    /// Returns whether a message was given a name more than once: its publisher has sent it again, and a node has taken it for new.
+    pub(super) fn is_published_again(&self, id: MessageId) -> bool {
+        self.journal.names_of(&self.payload(id)).len() > 1
+    }
+
+    /// Returns whether a node has given a message to another member, while a fault parted it from the message's holder.
+    pub(super) fn is_shared_again(&self, id: MessageId) -> bool {
+        let names = self.journal.names_of(&self.payload(id));
+        self.journal.decisions.iter().any(|it| match &it.event {
+            NodeEvent::SharedAgain { holder, publishes } => {
+                publishes
+                    .names()
+                    .any(|publish| names.iter().any(|(_, name)| *name == name_of_publish(publish)))
+                    && self.were_parted(it.node, host_of(holder), it.at)
+            }
+            _ => false,
+        })
+    }
+
+    /// Returns whether a node has imported a device's session while a fault kept it from the node of this connection.
+    pub(super) fn is_imported_unaware(&self, connection: &Connection) -> bool {
+        let mut imports = self.changes_of(connection.device).filter(|it| it.event == SessionChange::Imported);
+        imports.any(|it| it.at >= connection.asked && self.were_parted(it.node, connection.node, it.at))
+    }
+
+    /// Returns whether a node has read a device's session from an old disk in this time, and could not be told better.
+    pub(super) fn is_restored_from_old_disk(&self, device: DeviceId, time: Range<Millis>) -> bool {
+        let restores =
+            self.changes_of(device).filter(|it| it.event == SessionChange::Restored && time.contains(&it.at));
+        { restores }.any(|restore| {
+            let mut faults = self.faults_in(restore.at..restore.at + 1);
+            faults.any(|it| {
+                (it.fault, it.node) == (Fault::OldDisk, restore.node)
+                    && (self.has_company(it) || !it.had_replica)
+            })
+        })
+    }
+
+    /// Returns the times at which nodes have deleted records for lack of room.
+    pub(super) fn evictions(&self) -> impl Iterator<Item = Millis> {
+        self.journal
+            .decisions
+            .iter()
+            .filter(|it| matches!(it.event, NodeEvent::RecordsEvicted { .. }))
+            .map(|it| it.at)
+    }
+}
+
+/// The most by which the times of two processes differ, because they run in turns.
+const CLOCKS_APART: Millis = 25;
+
+/// Returns whether a node has a session from this change on.
+fn takes_session(change: &SessionChange) -> bool {
+    use SessionChange::*;
+    matches!(change, Opened { .. } | Arrived { .. } | Restored | Revived { .. } | Imported)
+}
+
+impl Excuses<'_> {
+    /// Returns the times in which a device's session may have had two copies that differ. A *fork* begins where a node makes a new
+    /// session although another one has had it, or continues it from a replica.
+    pub(super) fn find_forks(&self, device: DeviceId) -> Vec<Range<Millis>> {
+        let (history, mut forks) = (self.history, Vec::new());
+        for change in history.changes_of(device) {
+            let end = match &change.event {
+                SessionChange::Opened { is_present: false } => {
+                    self.lacks_session_until(device, change.node, change.at)
+                }
+                SessionChange::Revived { of } => {
+                    self.lacks_replica_until(device, host_of(of), change.node, change.at)
+                }
+                _ => None,
+            };
+            // A node that only stutters may be too late for a CONNECT. But it is not down, and has all of its sessions.
+            let is_down =
+                |it: &Incident| it.fault != Fault::Stutter && (it.fault.ends_process() || is_apart(it));
+            let end = end.filter(|_| {
+                history
+                    .faults_in(change.at.saturating_sub(NEW_LINE + history.notice)..change.at + 1)
+                    .any(is_down)
+            });
+            forks.extend(end.map(|end| history.troubled_since(change.at)..end + 2 * history.notice));
+        }
+        forks
+    }
+
+    /// Returns the end of the partition or outage that has kept a node from a device's session and from its replica at this time.
+    pub(super) fn lacks_session_until(&self, device: DeviceId, node: HostId, at: Millis) -> Option<Millis> {
+        let history = self.history;
+        let held = history
+            .changes_of(device)
+            .filter(|it| it.at + CLOCKS_APART < at && takes_session(&it.event))
+            .max_by_key(|it| it.at)?;
+        let is_out_of_reach = history.were_parted(held.node, node, at)
+            || history.site_of(held.node) != history.site_of(node)
+            || history.faults_in(held.at..at).any(|it| it.node == held.node && it.fault.ends_process());
+        self.lacks_replica_until(device, held.node, node, at).filter(|_| is_out_of_reach)
+    }
+
+    /// Returns the end of the partition or outage that has kept a node from all current replicas of another one at this time.
+    fn lacks_replica_until(&self, device: DeviceId, of: HostId, node: HostId, at: Millis) -> Option<Millis> {
+        // The node has decided after the timeouts of a CONNECT.
+        let (history, asked) = (self.history, at.saturating_sub(self.history.notice)..at + 1);
+        let stays_in_site = history.has(Feature::ThinLines) && !history.devices[device].is_remote();
+        let splits = if stays_in_site { &self.splits_in_sites } else { &self.splits };
+        let end =
+            splits.iter().chain(&self.outages).filter(|it| overlap(it, &asked)).map(|it| it.end).max()?;
+        let is_hidden = history.site_of(of) != history.site_of(node)
+            || history.faults_in(asked).any(|it| history.hides_replicas(it));
+        is_hidden.then_some(end)
+    }
+}
