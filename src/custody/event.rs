@@ -68,6 +68,8 @@ pub enum NodeEvent {
     SharedAgain { holder: IncarnationId, publishes: CountedPublishIds },
     /// The oldest records of a history are deleted for lack of room.
     RecordsEvicted { history: String },
+    /// A retained message that only a forward has brought is taken back, because the replicated table has not got it.
+    RetainedWithdrawn { topic: String },
 }
 
 /// A retained message, or its removal, that new subscribers of this node get from now on.

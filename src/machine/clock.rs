@@ -8,6 +8,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use jiff::tz::TimeZone;
 
 use super::current_simulated_machine;
+use super::event::{self, PartEvent};
 
 /// Returns the time on the monotonic clock. Unlike the clock of Tokio's timers, it includes the time for which the machine
 /// has slept.
@@ -90,6 +91,7 @@ pub fn cluster_ns() -> u64 {
 /// Moves the cluster's time for this process by so many microseconds.
 pub fn move_cluster_time(by_us: i64) {
     with_cluster_clock(|it, _| it.moved_us.fetch_add(by_us, Ordering::Relaxed));
+    event::emit(|| PartEvent::ClockMoved(by_us));
 }
 
 /// Returns by how many microseconds the wall clock is ahead of the cluster's time.

@@ -29,9 +29,15 @@ pub fn emit<E: Event>(event: impl FnOnce() -> E) {
 /// Like [`emit`], for the level `trace`: an event that each message may cause.
 #[inline(always)]
 pub fn emit_frequent<E: Event>(event: impl FnOnce() -> E) {
+    emit_all_frequent(|| [event()]);
+}
+
+/// Like [`emit_frequent`], for any number of events.
+#[inline(always)]
+pub fn emit_all_frequent<I: IntoIterator<Item: Event>>(events: impl FnOnce() -> I) {
     if tracing::enabled!(target: TARGET, Level::TRACE) {
         std::hint::cold_path();
-        record(&event());
+        events().into_iter().for_each(|event| record(&event));
     }
 }
 
@@ -44,7 +50,7 @@ fn record(event: &dyn Event) {
 }
 
 /// A step of one of the node's parts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PartEvent {
     /// A state machine has reached a state. A search counts these, to show what its seeds cover.
     Reached {
@@ -55,15 +61,25 @@ pub enum PartEvent {
     },
     /// A periodic sweep has found work for this part that no wake-up had signalled. The work is only late, but a simulation fails.
     MissedWakeup(&'static str),
+    /// A link has ended, because its peer has broken the protocol in this way. A simulation fails, since it has only sound nodes.
+    PeerBrokeProtocol(String),
+    /// The [cluster's time](crate::clock::cluster_time) has moved by so many microseconds for this process.
+    ClockMoved(i64),
 }
 
 impl Event for PartEvent {
     fn log(&self) {
-        match *self {
+        match self {
             PartEvent::Reached { machine, state } => {
                 tracing::trace!(target: TARGET, machine, state, "a new state")
             }
             PartEvent::MissedWakeup(part) => tracing::trace!(target: TARGET, part, "a sweep has found work"),
+            PartEvent::PeerBrokeProtocol(error) => {
+                tracing::debug!(target: TARGET, error, "a peer breaks the protocol")
+            }
+            PartEvent::ClockMoved(by_us) => {
+                tracing::debug!(target: TARGET, by_us, "the cluster's time moves")
+            }
         }
     }
 }

@@ -44,6 +44,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use hashbrown::HashSet;
+use rumormq_storage::backlog::{MessageEvent, Obsolescence};
 use strum::IntoStaticStr;
 
 use ack_ring::{AckRing, AckSlot, OwedAck};
@@ -728,6 +729,7 @@ impl Session {
             let Some(queued) = self.pop_next() else { return };
             if queued.message.is_expired(now) {
                 self.expired += 1; // [MQTT-3.3.2-5]
+                MessageEvent::obsolete(Obsolescence::Expired, || queued.message.publish);
                 queued.consume();
                 continue;
             }

@@ -126,7 +126,7 @@ impl Session {
         if let Some(queue) = self.queue.if_allocated() {
             let is_expired = |run: &MessageRun| run.is_expired(clocks, steps);
             self.expired +=
-                queue.backlog.retain_stubs(is_expired, |_| false) as u64 + queue.purge_expired(clocks.now);
+                queue.backlog.remove_expired_runs(is_expired) as u64 + queue.purge_expired(clocks.now);
         }
     }
 

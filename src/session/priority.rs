@@ -6,7 +6,9 @@ use std::hash::Hash;
 use std::sync::Arc;
 
 use rumormq_mqtt::message::QueuedMessage;
-use rumormq_storage::backlog::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages};
+use rumormq_storage::backlog::{
+    LatestOnlyMessage, LatestOnlyTopics, MessageEvent, NewestMessages, Obsolescence,
+};
 
 use super::Session;
 use super::queue::SessionQueue;
@@ -120,6 +122,7 @@ impl Session {
         if let Some(new) = as_latest_only(&new, latest.is_local) {
             older.extend(newest.handle_queued(new, queue.order.passed));
         }
+        older.iter().for_each(|number| queue.backlog.note_obsolete(*number, Obsolescence::Replaced));
         newest.count_replaced(older.into_iter().filter_map(|number| queue.remove(number)).count() as u64);
         queue.order.newest = Some(newest);
         new
@@ -133,6 +136,7 @@ impl SessionQueue {
         let Some(newest) = self.order.newest.as_ref().filter(|_| queued.is_loaded) else { return false };
         let is_replaced = as_latest_only(queued, false).is_some_and(|it| newest.replaces_unknown(it));
         newest.count_replaced(is_replaced.into());
+        MessageEvent::obsolete(Obsolescence::Replaced, || queued.message.publish.filter(|_| is_replaced));
         is_replaced
     }
 }

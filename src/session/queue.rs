@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_machine::sparse::ConstDefault;
 use rumormq_mqtt::message::QueuedMessage;
-use rumormq_storage::backlog::{Backlog, BacklogLoadShare};
+use rumormq_storage::backlog::{Backlog, BacklogLoadShare, MessageEvent, Obsolescence};
 
 use super::priority::QueueOrder;
 
@@ -106,7 +106,10 @@ impl SessionQueue {
         }
         self.purged_at = Some(now);
         let expired = self.take_if(|queued| queued.message.is_expired(now));
-        expired.iter().for_each(QueuedMessage::consume);
+        for queued in &expired {
+            MessageEvent::obsolete(Obsolescence::Expired, || queued.message.publish);
+            queued.consume();
+        }
         expired.len() as u64
     }
 

@@ -12,7 +12,8 @@ use std::time::{Duration, Instant};
 
 use rumormq_mqtt::message::{JobLeaseId, Message};
 use rumormq_storage::backlog::{
-    BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, NewestMessages, merge_entries_with_runs,
+    BacklogEntry, BacklogItem, BacklogSize, CountedPublishIds, MessageEvent, NewestMessages, Obsolescence,
+    merge_entries_with_runs,
 };
 use rumormq_wire::forward::{ForwardPosition, ForwardTargetGroups, PublishNumberAndStamp};
 
@@ -395,7 +396,11 @@ impl ForwardStream {
     /// Returns the end of the forwards from this position on that are skipped. Counts those that newer ones have replaced.
     fn last_unwanted_from(&self, next: u64) -> Option<u64> {
         let unwanted = || self.log.loaded_from(next).take_while(|it| self.is_unwanted(it));
-        let replaced = unwanted().filter(|it| it.sequence > self.sent_ever && self.is_replaced(it)).count();
+        let replaced = unwanted()
+            .filter(|it| self.is_replaced(it))
+            .inspect(|it| MessageEvent::obsolete(Obsolescence::Replaced, || it.describe().0))
+            .filter(|it| it.sequence > self.sent_ever)
+            .count();
         self.newest.iter().filter(|_| replaced > 0).for_each(|newest| newest.count_replaced(replaced as u64));
         unwanted().last().map(|it| it.sequence)
     }

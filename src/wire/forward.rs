@@ -301,6 +301,11 @@ pub fn forward_without_message(frame: &[u8]) -> Vec<u8> {
     ParsedForward::of(frame).map(ParsedForward::without_message).unwrap_or_default()
 }
 
+/// Returns the number of the publish in a forward.
+pub fn publish_number(frame: &[u8]) -> Option<u64> {
+    ParsedForward::of(frame).map(|forward| forward.head.publication.number)
+}
+
 /// The frame that replaces a forward which has waited.
 #[derive(Debug, PartialEq, Eq)]
 pub struct AgedForward {

@@ -35,7 +35,7 @@ impl BacklogBudgetEnforcer {
         {
             let purge = |backlog: &mut rumormq_storage::backlog::Backlog<_>| {
                 let mut lost = backlog.expired(clocks, &steps);
-                backlog.retain_stubs(|run| run.is_expired(clocks, &steps), |_| false);
+                backlog.remove_expired_runs(|run| run.is_expired(clocks, &steps));
                 backlog.take_if(|entry: &crate::cluster::host::GroupBacklogEntry| {
                     entry.message.is_expired(clocks.now)
                 });

@@ -208,7 +208,7 @@ impl BacklogBudgetEnforcer {
                 || lost,
             );
             let purge = |backlog: &mut Backlog<GroupBacklogEntry>| {
-                backlog.retain_stubs(|run| run.is_expired(clocks, &steps), |_| false)
+                backlog.remove_expired_runs(|run| run.is_expired(clocks, &steps))
                     + backlog.take_if(|entry| entry.message.is_expired(clocks.now)).len()
             };
             let expired = self.context.with_groups(|it| it.change(&share, purge));

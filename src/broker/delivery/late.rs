@@ -12,7 +12,8 @@ use rumormq_router::CombinedSubscriptionOptions;
 use rumormq_session::frames::PublishFrames;
 use rumormq_session::{MessageSource, SessionDeliveryOutcome};
 use rumormq_storage::backlog::{
-    BacklogReceiver, BacklogRemovalReason, LoadedMessageRun, LossReason, NoLongerOwedReason,
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LoadedMessageRun, LossReason,
+    NoLongerOwedReason,
 };
 
 use super::{Deliverer, DeliveryCause, is_for_urgent_session};
@@ -34,6 +35,13 @@ impl Deliverer {
     ) -> bool {
         let Ok(topic) = Topic::new(queued.message.topic()) else { return false };
         if queued.message.is_expired(batch.now) {
+            let (exit, receiver) = (
+                BacklogRemovalReason::End(NoLongerOwedReason::Expired),
+                BacklogReceiver::Client(client.id()),
+            );
+            self.context
+                .blocks
+                .note_messages_removed(exit, receiver, || CountedPublishIds::one(queued.message.publish));
             return false;
         }
         let share = queued.token.as_ref().map(|token| &**token.share());

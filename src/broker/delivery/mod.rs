@@ -25,7 +25,8 @@ use rumormq_session::{
     DeliveryOptions, DropReason, LatestOnly, MessageSource, Session, SessionDeliveryOutcome, SubscriptionCopy,
 };
 use rumormq_storage::backlog::{
-    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, MessageEvent, NoLongerOwedReason,
+    BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, MessageEvent, MessageWay,
+    NoLongerOwedReason,
 };
 
 use crate::broker::auth::ClientAccessControl;
@@ -55,6 +56,19 @@ pub(crate) enum DeliveryCause<'a> {
     Shared(&'a Arc<DeliveryToken>, fn(&Session, QoS) -> bool),
     /// Another node had this message for the session.
     Late(MessageSource, &'a QueuedMessage),
+}
+
+impl DeliveryCause<'_> {
+    fn way(self) -> MessageWay {
+        match self {
+            DeliveryCause::Live | DeliveryCause::Late(MessageSource::Route, _) => MessageWay::Route,
+            DeliveryCause::Ahead | DeliveryCause::Late(MessageSource::Ahead, _) => MessageWay::Ahead,
+            DeliveryCause::Retained => MessageWay::Retained,
+            DeliveryCause::Shared(..) => MessageWay::Shared,
+            DeliveryCause::Late(MessageSource::Reader, _) => MessageWay::CatchUp,
+            DeliveryCause::Late(MessageSource::StaleSession, _) => MessageWay::Merge,
+        }
+    }
 }
 
 /// The way on which a publish has come to this node.
@@ -210,6 +224,10 @@ impl Deliverer {
             DeliveryCause::Ahead => state.session.deliver_from(MessageSource::Ahead, frames, delivery),
             _ => state.session.deliver(frames, delivery),
         };
+        MessageEvent::added(BacklogReceiver::Client(client.id()), || {
+            let is_taken = matches!(delivered, SessionDeliveryOutcome::Sent | SessionDeliveryOutcome::Queued);
+            frames.publish().filter(|_| is_taken).map(|publish| (publish, occasion.way()))
+        });
         if state.save_state.is_some() && qos > QoS::AtMostOnce {
             batch.note_delivered(
                 state,
@@ -329,6 +347,9 @@ impl Deliverer {
             (false, QoS::AtLeastOnce | QoS::ExactlyOnce)
                 if let Some(gate) = guard.sleeper().push(client, frames, delivery) =>
             {
+                MessageEvent::added(BacklogReceiver::Client(client.id()), || {
+                    Some((frames.publish()?, cause.way()))
+                });
                 batch.note_queued(gate);
                 batch.count_delivered(SessionDeliveryOutcome::Queued, qos);
             }
@@ -360,7 +381,6 @@ fn note_unsent(
     };
     match unsent {
         SessionDeliveryOutcome::Queued => {
-            MessageEvent::added(frames.publish(), BacklogReceiver::Client(client.id()));
             batch.has_sealed |= context.page_backlog(client, state);
         }
         SessionDeliveryOutcome::PassedOver if let Some(publish) = frames.publish() => {

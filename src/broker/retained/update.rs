@@ -3,7 +3,9 @@
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
+use rumormq_custody::event::NodeEvent;
 use rumormq_gossip::{Entry, Stamp};
+use rumormq_machine::event;
 use rumormq_mqtt::message::ApplicationMessage;
 use rumormq_mqtt::topic::Topic;
 
@@ -172,6 +174,11 @@ impl RetainedMessages {
         }
         let expired = self.sweep(now);
         let overdue = self.take_overdue(now);
+        for topic in &overdue {
+            event::emit(|| NodeEvent::RetainedWithdrawn {
+                topic: String::from_utf8_lossy(topic).into_owned(),
+            });
+        }
         match self.context.cluster() {
             Some(cluster) => {
                 if !expired.is_empty() {

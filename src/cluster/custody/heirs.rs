@@ -15,6 +15,7 @@ use rumormq_gossip::IncarnationId;
 use rumormq_machine::{clock, spawn};
 use rumormq_mqtt::message::{DeliveryTokenOrigin, PublishId, SharedDeliveryOutcome};
 use rumormq_network::ClusterTransport;
+use rumormq_storage::backlog::{MessageEvent, Obsolescence};
 use rumormq_stream::ForwardAckThrottle;
 use rumormq_wire::custody::{CustodyMessage, HeirForward, HeirMessage};
 use rumormq_wire::forward::{ForwardRecipients, PublishNumberAndStamp};
@@ -96,10 +97,14 @@ impl EndedOriginForwarder {
         for (sequence, PublishNumberAndStamp { number, retained }, message) in forwards {
             let mut received = received.lock();
             if received.admit_from_heir(sequence, number)
-                && let Some(message) = message.into_message(now).filter(|message| !message.is_expired(now))
+                && let Some(message) = message.into_message(now)
             {
                 let (publish, to) =
                     (PublishId { origin: origin_id_of(&origin), number }, ForwardRecipients::plain(sequence));
+                if message.is_expired(now) {
+                    MessageEvent::obsolete(Obsolescence::Expired, || Some(publish));
+                    continue;
+                }
                 message.with_application(|application| {
                     inbound.deliver(publish, application, retained, (to, ForwardCopy::Only))
                 });

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use rumormq_storage::backlog::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages};
+use rumormq_storage::backlog::{LatestOnlyMessage, LatestOnlyTopics, NewestMessages, Obsolescence};
 use rumormq_wire::forward::{forward_without_message, is_later_forward, replaceable_topic};
 use rumormq_wire::origin_id_of;
 
@@ -53,6 +53,7 @@ impl FairQueue {
         let replaced = frames.get_mut(at).filter(|_| is_later)?;
         let rest = Bytes::from(forward_without_message(&replaced.frame));
         let freed = replaced.frame.len().checked_sub(rest.len())?;
+        replaced.note_obsolete(Obsolescence::Replaced);
         replaced.frame = rest;
         newest.count_replaced(1);
         Some((replaced, freed))

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use rumormq_storage::backlog::LatestOnlyTopics;
-use rumormq_wire::forward::{age_forward, is_urgent_at_most_once};
+use rumormq_mqtt::message::PublishId;
+use rumormq_storage::backlog::{LatestOnlyTopics, MessageEvent, Obsolescence};
+use rumormq_wire::forward::{age_forward, is_urgent_at_most_once, publish_number};
 use rumormq_wire::frame::LinkFrame;
 use rumormq_wire::gossip::is_retained_delta;
-use rumormq_wire::kind;
 use rumormq_wire::relay::RoutedHead;
+use rumormq_wire::{kind, origin_id_of};
 
 use super::fair::FairQueue;
 use super::records::WanControl;
@@ -78,6 +79,14 @@ impl QueuedFrame {
         self.is_at_most_once && !self.head.is_direct()
     }
 
+    /// Emits that the frame's message is left out.
+    pub(super) fn note_obsolete(&self, why: Obsolescence) {
+        let origin = || if self.head.is_direct() { 0 } else { origin_id_of(&self.head.from) };
+        MessageEvent::obsolete(why, || {
+            publish_number(&self.frame).map(|number| PublishId { origin: origin(), number })
+        });
+    }
+
     /// Returns the frame as it is after its wait. It is empty if nothing is to be sent.
     fn frame_to_send(&self, dropped: &mut HopDrops, now: Instant) -> Bytes {
         let waited = now.saturating_duration_since(self.since);
@@ -86,7 +95,10 @@ impl QueuedFrame {
             return Bytes::new();
         }
         let Some(aged) = age_forward(&self.frame, waited) else { return self.frame.clone() };
-        dropped.expired += u64::from(aged.is_expired);
+        if aged.is_expired {
+            dropped.expired += 1;
+            self.note_obsolete(Obsolescence::Expired);
+        }
         aged.frame.into()
     }
 }

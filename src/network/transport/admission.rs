@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Digest, IncarnationId};
 use rumormq_machine::clock;
+use rumormq_machine::event::{self, PartEvent};
 
 use super::ClusterTransport;
 use super::handshakes::Handshakes;
@@ -77,6 +78,9 @@ impl ClusterTransport {
             error => match error.rejection() {
                 Some(reason) => {
                     self.context.counters.rejected.with_label_values(&[reason]).inc();
+                    if reason == "link_protocol" {
+                        event::emit(|| PartEvent::PeerBrokeProtocol(error.to_string()));
+                    }
                     let (log, now) = (&self.refusal_log, clock::now());
                     match &error {
                         LinkError::SameName(holder) => self.note_duplicate_name(holder, now),

@@ -246,6 +246,10 @@ impl SendWindow {
         link.flights.iter_mut().filter(|it| it.piece.has_ping).for_each(|it| it.ends = overdue);
         // An overdue answer has waited for retransmissions, or for the end of an outage (Karn's algorithm).
         let was_overdue = std::mem::take(&mut link.is_overdue);
+        debug_assert!(
+            link.is_writing || link.demands().count() == link.waiting.iter().flatten().count(),
+            "the send window keeps a link that answers out of the line"
+        );
         let is_held =
             link.is_without_queue && link.prompt_bytes == 0 && link.waiting.iter().any(Option::is_some);
         if is_held && self.size.handle_answer_without_queue(asked, link.shortest, now) || was_overdue {

@@ -481,10 +481,26 @@ impl<T: BacklogEntry> Backlog<T> {
     /// which is not called for an idle backlog.
     #[inline]
     pub(super) fn release_freed_budget(&mut self) {
-        debug_assert!(!self.loose.is_empty() || self.loose_bytes == 0, "an empty backlog counts bytes");
+        self.check_counters();
         if let Some(charge) = self.charge.as_mut().filter(|charge| charge.1 > self.loose_bytes) {
             charge.set(self.loose_bytes);
             self.was_refunded = true;
+        }
+    }
+
+    /// Asserts in a debug build that the counters equal the contents. A long backlog is checked only at some lengths.
+    #[inline]
+    fn check_counters(&self) {
+        let length = self.loose.len() + self.slots.len();
+        if cfg!(debug_assertions) && (length < 32 || length.is_power_of_two()) {
+            let loose: usize = self.loose.iter().map(T::size).sum();
+            let unloaded =
+                self.unloaded_from(0).fold((0, 0), |sum, run| (sum.0 + run.count(), sum.1 + run.bytes()));
+            assert_eq!(
+                (self.loose_bytes, self.unloaded),
+                (loose, unloaded),
+                "a backlog miscounts its messages"
+            );
         }
     }
 
@@ -592,6 +608,7 @@ impl<T: BacklogEntry> Backlog<T> {
     /// Tells the node's budget how many bytes this backlog's in-memory entries take.
     #[inline]
     pub fn charge(&mut self, blocks: &Arc<BlockStore>) {
+        self.check_counters();
         self.was_refunded = false;
         self.charge.get_or_insert_with(|| BacklogCharge::new(blocks)).set(self.loose_bytes);
     }

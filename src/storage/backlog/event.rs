@@ -11,14 +11,42 @@ use super::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason
 pub enum MessageEvent {
     /// A message gets its publish identifier, by which later events name it. The checksum is that of its payload.
     Named { publish: PublishId, topic: String, crc32: u32 },
-    /// A message waits for a receiver.
-    Added { publish: PublishId, receiver: NamedReceiver },
+    /// A session has taken a message, to send it now or later.
+    Added { publish: PublishId, receiver: NamedReceiver, from: MessageWay },
+    /// A backlog drops a message that is not owed any more. The origin 0 stands for this node.
+    Obsolete { publish: PublishId, why: Obsolescence },
     /// Messages that were kept for a receiver leave this node.
     Removed { why: BacklogRemovalReason, receiver: NamedReceiver, publishes: CountedPublishIds },
     /// A loss is [unknown](super::UnknownLoss). Its notice has the key `notice`.
     MayBeLost { why: LossReason, receiver: NamedReceiver, notice: String },
     /// The notice of an unknown loss has turned out to be void.
     NoticeWithdrawn { notice: String },
+}
+
+/// The way on which a message has come to a session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MessageWay {
+    /// From a publisher on this node, or in the stream of its origin.
+    Route,
+    /// As the early copy of an urgent publish.
+    Ahead,
+    /// From the table of retained messages.
+    Retained,
+    /// As the choice of a shared subscription.
+    Shared,
+    /// From its origin, after the session has moved or was continued from a replica.
+    CatchUp,
+    /// From another copy of the session.
+    Merge,
+}
+
+/// The reason why a backlog drops a message without a report.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obsolescence {
+    /// Its Message Expiry Interval has passed.
+    Expired,
+    /// A newer message of its `latest_only` topic waits.
+    Replaced,
 }
 
 /// A [`BacklogReceiver`] as text.
@@ -49,10 +77,16 @@ impl MessageEvent {
 
     /// Emits [`MessageEvent::Added`], if the message has a publish identifier.
     #[inline(always)]
-    pub fn added(publish: Option<PublishId>, receiver: BacklogReceiver<'_>) {
-        if let Some(publish) = publish {
-            event::emit_frequent(|| MessageEvent::Added { publish, receiver: receiver.into() });
-        }
+    pub fn added(receiver: BacklogReceiver<'_>, publish: impl FnOnce() -> Option<(PublishId, MessageWay)>) {
+        event::emit_all_frequent(|| {
+            publish().map(|(publish, from)| MessageEvent::Added { publish, receiver: receiver.into(), from })
+        });
+    }
+
+    /// Emits [`MessageEvent::Obsolete`], if the message has a publish identifier.
+    #[inline(always)]
+    pub fn obsolete(why: Obsolescence, publish: impl FnOnce() -> Option<PublishId>) {
+        event::emit_all_frequent(|| publish().map(|publish| MessageEvent::Obsolete { publish, why }));
     }
 }
 
@@ -63,8 +97,11 @@ impl Event for MessageEvent {
             MessageEvent::Named { publish, topic, crc32 } => {
                 tracing::trace!(target: TARGET, publish = %one(publish), topic, crc32, "a publish has its number")
             }
-            MessageEvent::Added { publish, receiver: NamedReceiver { kind, name: receiver } } => {
-                tracing::trace!(target: TARGET, kind, %receiver, publish = %one(publish), "a message waits")
+            MessageEvent::Added { publish, receiver: NamedReceiver { kind, name: receiver }, from } => {
+                tracing::trace!(target: TARGET, kind, %receiver, publish = %one(publish), ?from, "a session takes a message")
+            }
+            MessageEvent::Obsolete { publish, why } => {
+                tracing::trace!(target: TARGET, publish = %one(publish), ?why, "a message is obsolete")
             }
             MessageEvent::Removed { publishes, .. } if publishes.count() == 0 => {}
             MessageEvent::Removed { why, receiver: NamedReceiver { kind, name: receiver }, publishes } => {

@@ -48,7 +48,7 @@ pub use blocks::{BlockStore, UnusedBlock};
 pub use budget::{BacklogBudget, BacklogSize, BacklogUsage, MESSAGE_RUN_BYTES, Overflow, UNLIMITED};
 pub use clock_steps::{CLOCK_STEP_MIN_MS, ClockStepDetector, ClockSteps, LateDowntime};
 pub use entries::{Backlog, BacklogEntry, BacklogItem, merge_entries_with_runs};
-pub use event::{MessageEvent, NamedReceiver};
+pub use event::{MessageEvent, MessageWay, NamedReceiver, Obsolescence};
 pub use exit::{BacklogReceiver, BacklogRemovalReason, NoLongerOwedReason};
 pub use fetchers::{BacklogLoadShare, BacklogLoaderCount};
 pub use losses::{LossReason, LossReport, LossReportEntry, Losses, ReceiverLoss, UnclearedLosses};

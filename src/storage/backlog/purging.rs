@@ -3,7 +3,10 @@
 use rumormq_machine::clock::InstantWallConverter;
 
 use super::blocks::BlockLocation;
-use super::{Backlog, BacklogEntry, BlockRef, BlockStore, ClockSteps, CountedPublishIds, MessageRun};
+use super::{
+    Backlog, BacklogEntry, BlockRef, BlockStore, ClockSteps, CountedPublishIds, MessageEvent, MessageRun,
+    Obsolescence,
+};
 
 impl MessageRun {
     /// Returns whether all messages of the run have expired. Forward jumps of the clock (`steps`) do not count.
@@ -27,6 +30,23 @@ impl<T: BacklogEntry> Backlog<T> {
             .filter(|run| run.is_expired(at, steps))
             .for_each(|run| expired.add_run(run, &(0..=u64::MAX)));
         expired
+    }
+
+    /// Removes the runs for which `is_expired` is true, and returns the number of their messages.
+    pub fn remove_expired_runs(&mut self, is_expired: impl FnMut(&MessageRun) -> bool) -> usize {
+        self.retain_stubs(is_expired, |stub| {
+            MessageEvent::obsolete(Obsolescence::Expired, || stub.publish);
+            false
+        })
+    }
+
+    /// Emits that the message with this number is dropped as obsolete. Call this before its removal.
+    #[inline]
+    pub fn note_obsolete(&self, number: u64, why: Obsolescence) {
+        MessageEvent::obsolete(why, || match self.entry(number) {
+            Some(entry) => entry.describe().0,
+            None => self.run_from(number)?.stubs().iter().find(|stub| stub.number == number)?.publish,
+        });
     }
 
     /// Returns whether the backlog may have messages that have expired, or whose stored bodies are lost.

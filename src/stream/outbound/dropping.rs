@@ -4,7 +4,8 @@ use std::time::Instant;
 
 use rumormq_mqtt::message::JobLeaseId;
 use rumormq_storage::backlog::{
-    BacklogEntry, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, Overflow,
+    BacklogEntry, BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason, MessageEvent,
+    Obsolescence, Overflow,
 };
 
 use super::ForwardStream;
@@ -132,6 +133,7 @@ impl ForwardStream {
         if self.log.loose().iter().any(is_expired) {
             for mut forward in self.log.take_if(is_expired) {
                 self.expired += 1;
+                MessageEvent::obsolete(Obsolescence::Expired, || forward.describe().0);
                 self.note_dropped(&mut forward);
             }
             self.recount_accepted();

@@ -71,7 +71,7 @@ impl ForwardStream {
     pub fn purge_runs(&mut self, clocks: InstantWallConverter, steps: &ClockSteps) {
         let from = self.next_to_send();
         let is_expired = |run: &MessageRun| run.first() >= from && run.is_expired(clocks, steps);
-        self.expired += self.log.backlog.retain_stubs(is_expired, |_| false) as u64;
+        self.expired += self.log.backlog.remove_expired_runs(is_expired) as u64;
         self.recount_accepted();
     }
 

@@ -2,7 +2,7 @@
 
 use std::hash::Hash;
 
-use rumormq_storage::backlog::{BacklogEntry, LatestOnlyMessage, NewestMessages};
+use rumormq_storage::backlog::{BacklogEntry, LatestOnlyMessage, NewestMessages, Obsolescence};
 
 use super::ForwardStream;
 use crate::log::Forward;
@@ -19,7 +19,11 @@ impl ForwardStream {
         for older in newest.handle_queued(new, self.sent.max(self.acked)) {
             let may_go = older >= self.first
                 && self.log.entry(older).is_none_or(|it| !is_urgent_and_sent(it, self.sent_ever));
-            let Some(removed) = may_go.then(|| self.log.remove(older)).flatten() else { continue };
+            if !may_go {
+                continue;
+            }
+            self.log.note_obsolete(older, Obsolescence::Replaced);
+            let Some(removed) = self.log.remove(older) else { continue };
             newest.count_replaced(1);
             let receipt = removed.and_then(|forward| forward.receipt);
             self.receipts -= usize::from(receipt.is_some());

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rumormq::codec::packet::QoS;
+use rumormq_storage::backlog::Obsolescence;
 
 use super::reach::starts_empty;
 use super::tally::is_unexcused;
@@ -139,6 +140,7 @@ impl Judge<'_> {
                 ReportedByName => self.exits.is_lost_for_group(&payload, group, members),
                 ReportedUnjoined => self.exits.is_lost_unjoined(message),
                 ReportedWithNode => members.iter().any(|it| self.is_destroyed(id, *it)),
+                AllStateLost => members.iter().any(|it| self.excuses.is_all_lost_after(self.subscribed_before(message, *it))),
             }) {
                 self.find_lost(id, members[0]);
             }
@@ -174,11 +176,18 @@ impl Judge<'_> {
             SessionEnded if history.devices[device] == Habit::Transient => !self.has_clean_session(id, device),
             ReportedUnjoined if !is_reader => self.exits.is_lost_unjoined(message),
             ReportedWithNode => self.is_destroyed(id, device),
-            AllStateLost => self.excuses.is_all_lost_after(message.sent[0].0),
-            Expired if message.expiry_secs.is_some() => self.may_expire(id, device),
+            AllStateLost => self.excuses.is_all_lost_after(self.subscribed_before(message, device)),
+            Expired if message.expiry_secs.is_some() => self.has_expired(id),
             Replaced if self.latest_only_topic(message, device).is_some() => self.is_replaced(id, device),
             Evicted if is_reader && history.room == Room::Tight => self.is_evicted(id, device),
         })
+    }
+
+    /// Returns when a device has last subscribed before a message. Without that subscription, the message does not reach it.
+    fn subscribed_before(&self, message: &Message, device: DeviceId) -> Millis {
+        let (sent, all) = (message.sent[0].0, self.history.connections_of(device));
+        let subscribed = all.filter_map(|(_, it)| it.subscribed);
+        subscribed.filter(|at| self.excuses.spread_at(*at) < sent).max().unwrap_or(sent)
     }
 
     /// Returns whether a message has ended with a clean session, whose connection its node has closed because of its will.
@@ -200,11 +209,16 @@ impl Judge<'_> {
             && !self.is_destroyed(id, device)
     }
 
-    /// Returns whether a message may have waited until its expiry, which each node on the way rounds to whole seconds.
-    fn may_expire(&self, id: MessageId, device: DeviceId) -> bool {
-        let message = &self.history.messages[id];
-        let due = message.sent[0].0 + 1000 * Millis::from(message.expiry_secs.unwrap_or(0).saturating_sub(2));
-        !self.excuses.had_chance(id, device, due) || self.excuses.is_skewed(&(message.sent[0].0..due + 1))
+    /// Returns whether a node has dropped a message as expired, and it was: each node on the way rounds to whole seconds.
+    fn has_expired(&self, id: MessageId) -> bool {
+        let (history, message) = (self.history, &self.history.messages[id]);
+        let sent = message.sent[0].0;
+        let due = sent + 1000 * Millis::from(message.expiry_secs.unwrap_or(0).saturating_sub(2));
+        let dropped =
+            history.obsolescences(id).filter(|it| it.event == Obsolescence::Expired).map(|it| it.at);
+        let payload = history.payload(id);
+        let ended = self.exits.with(&payload).filter(|it| it.reason == "expired").map(|it| it.at);
+        dropped.chain(ended).any(|at| at >= due || self.excuses.is_skewed(&(sent..due + 1)))
     }
 
     /// Returns whether a node has deleted records since this one, and the reader has begun after that or was told of a gap.
@@ -231,7 +245,7 @@ impl Judge<'_> {
         }
     }
 
-    /// Returns whether a newer message of the topic has come while this one may have waited, and one that may be newer has arrived
+    /// Returns whether a node has dropped a message as replaced, and one that may be newer has arrived
     /// or is accounted for.
     fn is_replaced(&self, id: MessageId, device: DeviceId) -> bool {
         let (history, older) = (self.history, &self.history.messages[id]);
@@ -248,27 +262,19 @@ impl Judge<'_> {
                 self.exits.is_lost_for(&history.payload(other), device)
                     || self.exits.is_lost_unjoined(it)
                     || self.is_destroyed(other, device)
-                    || it.expiry_secs.is_some() && self.may_expire(other, device)
+                    || it.expiry_secs.is_some() && self.has_expired(other)
             }
         };
-        let next = newer.clone().map(|(_, it)| if is_delayed(it) { sent } else { it.sent[0].0 }).min();
-        next.is_some_and(|at| is_delayed(older) || !self.excuses.had_chance(id, device, at)) && { newer }
-            .any(stands_for_it)
+        history.obsolescences(id).any(|it| it.event == Obsolescence::Replaced) && { newer }.any(stands_for_it)
     }
 
     fn find_lost(&mut self, id: MessageId, device: DeviceId) {
         let exits: String = self.exits.with(&self.history.payload(id)).map(|it| format!("; {it}")).collect();
-        let (history, journal) = (self.history, &self.history.journal);
-        let waits = journal
-            .names_of(&history.payload(id))
-            .iter()
-            .flat_map(|(_, name)| journal.waits.get(name))
-            .flatten();
-        let place =
-            match waits.filter(|it| history.is_receiver(device, &it.event.name)).max_by_key(|it| it.at) {
-                Some(last) => format!("it has last entered the session's queue on n{}", last.node),
-                None => "it has not entered the session's queue".to_owned(),
-            };
+        let history = self.history;
+        let place = match history.takings(id, device).last() {
+            Some(last) => format!("the session has last taken it on n{}", last.node),
+            None => "the session has not taken it".to_owned(),
+        };
         self.find_about(id, Broken::Lost, device, format!("{}: {place}{exits}", history.message(id, device)));
     }
 

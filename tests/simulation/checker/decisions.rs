@@ -3,15 +3,17 @@
 //! For example, a job has arrived twice. That is excused if a node has given this very publish to another member, and a fault
 //! had then parted it from the job's first node. A fault alone excuses nothing, and neither does a decision without a fault.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use rumormq_custody::event::{NodeEvent, SessionChange};
 use rumormq_gossip::IncarnationId;
+use rumormq_storage::backlog::{MessageWay, NamedReceiver, Obsolescence};
 
 use super::excuses::Excuses;
 use super::reach::{NEW_LINE, is_apart, overlap};
 use crate::harness::features::Feature;
-use crate::harness::history::{Connection, DeviceId, History, Incident, MessageId};
+use crate::harness::history::{Connection, ConnectionId, DeviceId, History, Incident, MessageId};
 use crate::harness::journal::{Noted, name_of_publish};
 use crate::harness::nodes::name_of;
 use crate::harness::operator::Fault;
@@ -62,10 +64,21 @@ impl History {
         self.journal.names_of(&self.payload(id)).len() > 1
     }
 
-    /// Returns whether a node has given a message to another member, while a fault parted it from the message's holder.
+    /// Returns the publishes of the message with this payload, each with its time and its node.
+    fn publishes_of(&self, payload: &str) -> Vec<(Millis, HostId)> {
+        self.journal
+            .names_of(payload)
+            .iter()
+            .map(|(at, (origin, _))| (*at, self.journal.origins[origin]))
+            .collect()
+    }
+
+    /// Returns whether a node has given a message to a member again: while a fault parted it from the message's holder, or in
+    /// place of an origin whose process has ended.
     pub(super) fn is_shared_again(&self, id: MessageId) -> bool {
-        let names = self.journal.names_of(&self.payload(id));
-        self.journal.decisions.iter().any(|it| match &it.event {
+        let payload = self.payload(id);
+        let names = self.journal.names_of(&payload);
+        let is_taken_back = self.journal.decisions.iter().any(|it| match &it.event {
             NodeEvent::SharedAgain { holder, publishes } => {
                 publishes
                     .names()
@@ -73,6 +86,23 @@ impl History {
                     && self.were_parted(it.node, host_of(holder), it.at)
             }
             _ => false,
+        });
+        let has_ended = |node, time: Range<Millis>| {
+            self.incidents.iter().any(|it| {
+                it.node == node
+                    && it.fault.ends_process()
+                    && overlap(&(it.time.start..it.ended.unwrap_or(it.time.end) + 1), &time)
+            })
+        };
+        let publishes = self.publishes_of(&payload);
+        is_taken_back || publishes.windows(2).any(|it| has_ended(it[0].1, it[0].0..it[1].0 + 1))
+    }
+
+    /// Returns whether two nodes have published the will of a connection, and a partition was between them at one of these times.
+    pub(super) fn is_will_on_both_sides(&self, id: ConnectionId) -> bool {
+        self.publishes_of(&format!("offline {id}")).windows(2).any(|pair| {
+            let is_between = |it: &Incident| is_apart(it) && self.parts(it, pair[0].1, pair[1].1);
+            pair.iter().any(|(at, _)| self.faults_in(*at..at + self.notice).any(is_between))
         })
     }
 
@@ -93,6 +123,62 @@ impl History {
                     && (self.has_company(it) || !it.had_replica)
             })
         })
+    }
+
+    /// Returns when sessions of a device have taken a message, in order.
+    pub(super) fn takings(
+        &self,
+        id: MessageId,
+        device: DeviceId,
+    ) -> Vec<&Noted<(NamedReceiver, MessageWay)>> {
+        let names = self.journal.names_of(&self.payload(id)).iter();
+        let all = names.flat_map(|(_, name)| self.journal.takings.get(name)).flatten();
+        let mut own = Vec::from_iter(all.filter(|it| self.is_receiver(device, &it.event.0.name)));
+        own.sort_by_key(|it| it.at);
+        own
+    }
+
+    /// Returns when backlogs have dropped a message as obsolete, and why.
+    pub(super) fn obsolescences(&self, id: MessageId) -> impl Iterator<Item = &Noted<Obsolescence>> {
+        let names = self.journal.names_of(&self.payload(id)).iter();
+        names.flat_map(|(_, name)| self.journal.obsolete.get(name)).flatten()
+    }
+
+    /// Returns whether a node has made a device's session anew, or of another copy, in this time.
+    pub(super) fn is_rebuilt(&self, device: DeviceId, time: Range<Millis>) -> bool {
+        use SessionChange::*;
+        self.changes_of(device).any(|it| {
+            time.contains(&(it.at + CLOCKS_APART))
+                && matches!(
+                    it.event,
+                    Opened { is_present: false } | Restored | Revived { .. } | Imported | Merging { .. }
+                )
+        })
+    }
+
+    /// Returns whether a keeper has taken over from a running node since this time, while a fault parted the two.
+    pub(super) fn is_taken_over_alive(&self, node: HostId, since: Millis) -> bool {
+        self.journal.decisions.iter().any(|it| {
+            matches!(&it.event, NodeEvent::TookOver { of } if host_of(of) == node)
+                && it.at >= since
+                && self
+                    .faults_in(it.at..it.at + 1)
+                    .any(|fault| is_apart(fault) && self.parts(fault, it.node, node))
+        })
+    }
+
+    /// Returns whether the cluster's time has differed between nodes, or from its own past, in this time.
+    pub(super) fn have_clocks_differed(&self, time: &Range<Millis>) -> bool {
+        let leads = self.journal.leads.iter();
+        let before =
+            BTreeMap::from_iter(leads.clone().filter(|it| it.at < time.start).map(|it| (it.node, it.event)));
+        let all = Vec::from_iter(
+            leads.filter(|it| time.contains(&it.at)).map(|it| it.event).chain(before.into_values()),
+        );
+        all.iter()
+            .max()
+            .zip(all.iter().min())
+            .is_some_and(|(most, least)| most.abs_diff(*least) > 2 * CLOCKS_APART)
     }
 
     /// Returns the times at which nodes have deleted records for lack of room.

@@ -70,6 +70,11 @@ impl Excuses<'_> {
         all.any(|it| it.may_have_state_of(self.history, node, changed) && !has_spread(it))
     }
 
+    /// Returns whether a later fault may have destroyed what this node has had at this time.
+    pub fn is_destroyed_after(&self, node: HostId, since: Millis) -> bool {
+        self.destructions.iter().any(|it| it.node == node && it.changes.contains(&since))
+    }
+
     /// Returns whether a node has lost its disk before a change of this time could reach another node.
     pub fn is_wiped_before_spread(&self, node: HostId, changed: Millis) -> bool {
         let history = self.history;

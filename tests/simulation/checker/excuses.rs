@@ -133,8 +133,11 @@ impl<'a> Excuses<'a> {
                 .min();
             let is_alone = !incident.had_replica || lost_too.is_some() || unnoticed.clone().any(is_apart);
             // A node that reaches no other one cannot hand anything over.
-            let is_isolated =
-                || earlier.clone().any(|it| is_apart(it) && overlap(&history.lasting(it), &incident.time));
+            let is_isolated = || {
+                history.incidents[..index]
+                    .iter()
+                    .any(|it| is_apart(it) && overlap(&history.lasting(it), &incident.time))
+            };
             let is_unsaved =
                 matches!(incident.fault, Fault::Leave) || incident.fault.ends_process() && !incident.has_disk;
             let mut destroy = |at, changes| destructions.push(Destruction::new(incident.node, at, changes));
@@ -418,14 +421,6 @@ impl<'a> Excuses<'a> {
         })
     }
 
-    /// Returns whether a keeper may have taken over from a running node what has waited on it in this time.
-    pub fn is_taken_over_alive(&self, node: HostId, waited: &Range<Millis>) -> bool {
-        self.history.faults_in(waited.clone()).filter(|it| self.history.isolates(it, node)).any(|it| {
-            self.split_until(it.time.start) > self.history.troubled_since(it.time.start) + TAKEOVER
-                && overlap(waited, &(it.time.start..it.time.start + 1))
-        })
-    }
-
     /// Returns until when no node may answer for a connection that has ended on this node at this time.
     pub fn is_unattended_until(&self, node: HostId, ended: Millis) -> Millis {
         let outages = self.history.incidents.iter().filter(|it| it.node == node && it.time.contains(&ended));
@@ -476,7 +471,7 @@ impl<'a> Excuses<'a> {
             .any(|incident| overlap(&self.history.lasting(incident), time))
     }
 
-    /// Returns whether nodes may have had no common time: two clocks were wrong alike, or a node has started with a wrong
+    /// Returns whether nodes have had no common time, because two clocks were wrong alike, or a node has started with a wrong
     /// clock while it could ask no other one. One wrong clock alone excuses nothing.
     pub fn is_skewed(&self, time: &Range<Millis>) -> bool {
         let wrong = self.history.incidents.iter().filter_map(|it| match it.fault {
@@ -489,8 +484,10 @@ impl<'a> Excuses<'a> {
             };
             let apart_until = self.split_until(incident.time.end);
             let was_alone = incident.fault.ends_process() && apart_until > incident.time.end;
+            let lasting = incident.time.start..apart_until + MERGE;
             (was_alone || wrong.clone().any(is_alike))
-                && overlap(&(incident.time.start..apart_until + MERGE), time)
+                && overlap(&lasting, time)
+                && self.history.have_clocks_differed(&lasting)
         })
     }
 }

@@ -36,6 +36,7 @@ pub fn life(history: &History, finding: &Finding) -> String {
         NodeEvent::SharedAgain { publishes, .. } => {
             publishes.names().any(|it| names.iter().any(|(_, name)| *name == name_of_publish(it)))
         }
+        NodeEvent::RetainedWithdrawn { topic } => topic.ends_with(&format!("/{device}")),
         NodeEvent::RecordsEvicted { .. } => false,
     };
     lines.extend(
@@ -97,14 +98,14 @@ fn of_message(history: &History, id: MessageId, receiver: DeviceId) -> Vec<Line>
     let named = history.journal.names_of(&payload).iter().map(|(at, (origin, number))| {
         (*at, format!("n{}: the publish is {origin:x}:{number}", history.journal.origins[origin]))
     });
-    let waits = history
-        .journal
-        .names_of(&payload)
-        .iter()
-        .flat_map(|(_, name)| history.journal.waits.get(name))
-        .flatten();
-    let waits = waits.filter(|it| history.is_receiver(receiver, &it.event.name));
-    let waits = waits.map(|it| (it.at, format!("n{}: the message waits for {}", it.node, it.event.name)));
+    let taken = history.takings(id, receiver).into_iter();
+    let waits = taken
+        .map(|it| (it.at, format!("n{}: {} takes the message, {:?}", it.node, it.event.0.name, it.event.1)))
+        .chain(
+            history
+                .obsolescences(id)
+                .map(|it| (it.at, format!("n{}: the message is {:?}", it.node, it.event))),
+        );
     let exits = Exits::of(history);
     let exits =
         exits.with(&payload).filter(|it| it.kind != "client" || history.is_receiver(receiver, &it.receiver));

@@ -46,15 +46,19 @@ impl Judge<'_> {
                     excuses.is_disrupted(history.connections[it[0].1].node, &(it[0].0..it[1].0 + 1))
                 })
             };
+            let again = arrivals.get(1).map_or(Millis::MAX, |at| at + history.notice);
+            let (is_rebuilt, is_taken_again) =
+                (|| history.is_rebuilt(device, sent..again), || history.takings(id, device).len() > 1);
             let is_doubled = message.qos != QoS::AtLeastOnce
                 && is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                     Resent => history.is_published_again(id) && is_resent_after_fault(),
-                    Imported => waited.start < history.snapshots_taken && history.changes_of(device).any(|it| it.event == SessionChange::Imported),
+                    Imported => history.changes_of(device).any(|it| it.event == SessionChange::Imported),
                     OlderReplica => excuses.is_on_older_replica(device, first),
-                    DestroyedReplica => is_reverted(),
-                    OldDirectory => excuses.is_in_old_directory(sent, first)
-                        || history.is_restored_from_old_disk(device, sent..arrivals.get(1).map_or(Millis::MAX, |at| at + 1)),
-                    Damage => excuses.may_damage(&waited),
+                    DestroyedReplica => excuses.may_revert(device, &(first..first + 1)) && is_rebuilt()
+                        || excuses.may_revert_node(origin, &waited) && is_taken_again(),
+                    OldDirectory => excuses.is_in_old_directory(sent, first) && (is_rebuilt() || is_taken_again())
+                        || history.is_restored_from_old_disk(device, sent..again),
+                    Damage => excuses.may_damage(&waited) && (is_rebuilt() || is_taken_again()),
                 });
             let before = latest.entry((on, message.kind, message.qos)).or_insert((first, id));
             let (overtaken_at, overtaken) = *before;
@@ -133,7 +137,7 @@ impl Judge<'_> {
             if is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                 Resent => message.sent.len() > 1 && history.is_published_again(id),
                 Imported => excuses.is_imported_again(sent, first, arrivals.get(1).map_or(Millis::MAX, |it| it.0)),
-                SharedAgain => history.is_shared_again(id) || excuses.is_taken_over_alive(origin, &waited),
+                SharedAgain => history.is_shared_again(id) || history.is_taken_over_alive(origin, sent),
                 OlderReplica => members().any(|it| excuses.is_on_older_replica(it, first)),
                 DestroyedReplica => excuses.may_revert_node(origin, &waited),
                 OldDirectory => excuses.is_in_old_directory(sent, first),

@@ -5,6 +5,7 @@
 //! has deadlines.
 
 mod balance;
+mod blame;
 #[cfg(test)]
 mod controls;
 mod decisions;
@@ -192,6 +193,7 @@ impl Judge<'_> {
         for (node, decision, is_in_force) in &history.end.decisions {
             if is_unexcused!(self.tally, Undone, !is_in_force, {
                 DestroyedReplica => self.excuses.is_destroyed(decision.node, decision.at) || self.excuses.is_wiped_before_spread(decision.node, decision.at),
+                AllStateLost => self.excuses.is_all_lost_after(decision.at),
             }) {
                 find(Broken::Undone, format!("n{node} lacks {decision:?}"));
             }
@@ -231,7 +233,12 @@ pub fn report(history: &History, findings: &[Finding]) -> String {
     findings.iter().for_each(|finding| kinds.entry(finding.broken).or_default().push(finding));
     let mut report = String::new();
     for (broken, findings) in &kinds {
-        let _ = writeln!(report, "FINDING {broken:?}: {}", findings.len());
+        let _ = writeln!(
+            report,
+            "FINDING {broken:?}: {} in {}",
+            findings.len(),
+            blame::part(history, findings[0])
+        );
         for finding in findings.iter().step_by(findings.len().div_ceil(4)) {
             let _ = writeln!(report, "  {}", finding.text);
         }

@@ -73,7 +73,8 @@ impl Judge<'_> {
             .filter(|_| history.room != Room::Tight)
         {
             let is_told = history.gaps.iter().any(|(_, on, _)| history.connections[*on].device == reader);
-            if let Some(id) = first_missing(reader).filter(|_| !is_told) {
+            let is_known = |id: &MessageId| !self.excuses.is_all_lost_after(history.messages[*id].sent[0].0);
+            if let Some(id) = first_missing(reader).filter(|id| !is_told && is_known(id)) {
                 self.find(Broken::Gap, reader, format!("no gap tells of {}", history.message(id, reader)));
             }
         }

@@ -57,11 +57,12 @@ impl Judge<'_> {
                     Imported => !history.imports.is_empty() && (sent..loss.at).contains(&history.snapshots_taken),
                     OldDirectory => excuses.may_be_restored(&(sent..loss.at)),
                 }) {
+                    let device = device.unwrap_or(message.from);
                     self.find_about(
                         id,
                         Broken::FalseAlarm,
-                        message.from,
-                        format!("{loss}: {}", history.message(id, message.from)),
+                        device,
+                        format!("{loss}: {}", history.message(id, device)),
                     );
                 }
             }

@@ -139,8 +139,8 @@ impl Judge<'_> {
         let (history, excuses, node) = (self.history, &self.excuses, connection.node);
         let ended = connection.ended.map_or(first, |(at, _)| at);
         let time = ended.min(first)..first + 1;
-        // Both sides of a partition may publish the will of a connection that ends in it.
-        let is_on_both_sides =
+        // A node that restarts in a partition cannot learn that its keeper has published the will.
+        let is_isolated =
             |at: Millis| history.faults_in(at..at + history.notice).any(|it| history.isolates(it, node));
         let mut outages = history.incidents.iter().filter(|it| it.node == node && it.fault.ends_process());
         let returned = outages.find(|it| it.time.contains(&ended)).map(|it| it.time.end);
@@ -154,8 +154,8 @@ impl Judge<'_> {
             })
         };
         is_unexcused!(self.tally, SecondWill, times.len() > 1, {
-            SecondWill => history.journal.names_of(&format!("offline {id}")).len() > 1
-                && (is_on_both_sides(ended) || is_on_both_sides(first) || returned.is_some_and(is_on_both_sides) || is_before_crash()),
+            SecondWill => history.is_will_on_both_sides(id)
+                || history.journal.names_of(&format!("offline {id}")).len() > 1 && (returned.is_some_and(is_isolated) || is_before_crash()),
             OlderReplica => excuses.is_on_older_replica(0, first),
             DestroyedReplica => [0, connection.device].into_iter().any(|it| excuses.may_revert(it, &time)),
             OldDirectory => excuses.is_in_old_directory(connection.asked, first),
@@ -209,9 +209,10 @@ impl Judge<'_> {
             let (state, of) = retained.split_once(' ').expect("a birth or a will");
             let announced = &history.connections[of.parse::<ConnectionId>().expect("a connection")];
             let (birth_qos, will_qos) = history.announcement_qos(announced.device);
+            let qos = if state == "offline" { will_qos } else { birth_qos };
             let was_offline = opened.is_some_and(|(at, _)| announced.asked < at);
             if is_unexcused!(self.tally, LastValue, retained != last, {
-                NoCorrection => if state == "offline" { will_qos == QoS::ExactlyOnce } else { birth_qos == QoS::AtMostOnce && was_offline },
+                NoCorrection => qos == QoS::ExactlyOnce || qos == QoS::AtMostOnce && was_offline,
                 ReportedByName => self.exits.is_lost_for(retained, *device),
             }) {
                 let text = format!("d{device} has {last:?} for {topic}, and n{node} {retained:?}");

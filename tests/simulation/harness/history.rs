@@ -321,7 +321,7 @@ impl History {
 
     /// Describes a message, with its deliveries to one device.
     pub fn message(&self, id: MessageId, to: DeviceId) -> String {
-        let Message { from, kind, qos, sent, acknowledged, delivered, .. } = &self.messages[id];
+        let Message { from, kind, qos, expiry_secs, sent, acknowledged, delivered, .. } = &self.messages[id];
         let places = |all: &[(Millis, ConnectionId)], device| {
             let own = all.iter().filter(|(_, on)| self.connections[*on].device == device);
             own.map(|(at, on)| format!("{} n{}", Seconds(*at), self.connections[*on].node))
@@ -329,8 +329,9 @@ impl History {
                 .join(", ")
         };
         let acknowledged = acknowledged.map_or("never".to_owned(), |at| Seconds(at).to_string());
+        let expiry = expiry_secs.map_or(String::new(), |secs| format!(", expires after {secs} s"));
         format!(
-            "message {id} ({kind:?}, QoS {}) of d{from}: sent [{}], acknowledged {acknowledged}, at d{to} [{}]",
+            "message {id} ({kind:?}, QoS {}{expiry}) of d{from}: sent [{}], acknowledged {acknowledged}, at d{to} [{}]",
             *qos as u8,
             places(sent, *from),
             places(delivered, to)

@@ -7,9 +7,10 @@ use std::fmt;
 
 use rumormq_custody::event::{NodeEvent, RetainedEvent, SessionChange, SessionEvent};
 use rumormq_gossip::Stamp;
+use rumormq_machine::clock;
 use rumormq_machine::event::{Event, PartEvent};
 use rumormq_mqtt::message::PublishId;
-use rumormq_storage::backlog::{BacklogRemovalReason, MessageEvent, NamedReceiver};
+use rumormq_storage::backlog::{BacklogRemovalReason, MessageEvent, MessageWay, NamedReceiver, Obsolescence};
 
 use crate::harness::history::Seconds;
 use crate::harness::world::{self, HostId, Millis};
@@ -23,8 +24,12 @@ pub struct Journal {
     names: BTreeMap<u32, Vec<(Millis, Name)>>,
     /// The machine of each origin.
     pub origins: BTreeMap<u64, HostId>,
-    /// The receivers for which each publish has had to wait.
-    pub waits: BTreeMap<Name, Vec<Noted<NamedReceiver>>>,
+    /// The origin that has last given out each number on each machine.
+    last_origins: BTreeMap<(HostId, u64), u64>,
+    /// The sessions that have taken each publish, and the ways on which it has come.
+    pub takings: BTreeMap<Name, Vec<Noted<(NamedReceiver, MessageWay)>>>,
+    /// The times at which backlogs have dropped each publish as obsolete.
+    pub obsolete: BTreeMap<Name, Vec<Noted<Obsolescence>>>,
     pub exits: Vec<Exit>,
     /// The publishes that a report of a loss names.
     lost: BTreeSet<Name>,
@@ -35,6 +40,10 @@ pub struct Journal {
     stamps: BTreeMap<(HostId, Millis, Box<str>), Stamp>,
     /// The retained messages that a process has shown after later ones, with the stamps of these.
     pub fallen_stamps: Vec<Noted<(RetainedEvent, Stamp)>>,
+    /// The cluster's time of each process at its start, plus all moves, in microseconds.
+    clocks: BTreeMap<(HostId, Millis), i64>,
+    /// The milliseconds by which the cluster's time of a process is ahead of the world's, from each change on.
+    pub leads: Vec<Noted<i64>>,
     /// How often each state machine has reached each state.
     pub states: BTreeMap<(&'static str, &'static str), u64>,
 }
@@ -124,12 +133,21 @@ impl Journal {
         self.exits.iter().filter(|it| it.is_loss() || it.exit == "unknown")
     }
 
-    /// Records an event of the running process, which has begun at `started`. A missed wake-up fails any history, also one
-    /// without a journal.
+    /// Records an event of the running process, which has begun at `started`. A missed wake-up or a broken protocol fails any
+    /// history, also one without a journal.
     pub fn observe(started: Millis, event: &dyn Event) {
         let (Some((node, at)), event) = (world::running(), event as &dyn Any) else { return };
-        if let Some(PartEvent::MissedWakeup(part)) = event.downcast_ref() {
-            panic!("{} n{node}: a sweep has found work for the {part}, so a wake-up is missing", Seconds(at));
+        match event.downcast_ref() {
+            Some(PartEvent::MissedWakeup(part)) => {
+                panic!(
+                    "{} n{node}: a sweep has found work for the {part}, so a wake-up is missing",
+                    Seconds(at)
+                )
+            }
+            Some(PartEvent::PeerBrokeProtocol(error)) => {
+                panic!("{} n{node}: a peer has broken the protocol: {error}", Seconds(at))
+            }
+            _ => {}
         }
         OPEN.with_borrow_mut(|journal| {
             journal.iter_mut().for_each(|it| it.record(Noted { at, node, event }, started))
@@ -140,6 +158,9 @@ impl Journal {
         if let Some(event) = event.downcast_ref::<MessageEvent>() {
             self.record_message(Noted { at, node, event });
         } else if let Some(SessionEvent { client, change }) = event.downcast_ref() {
+            if matches!(change, SessionChange::Opened { .. }) {
+                self.read_clock((node, started), at, 0);
+            }
             self.sessions.entry(client.clone()).or_default().push(Noted { at, node, event: change.clone() });
         } else if let Some(decision) = event.downcast_ref::<NodeEvent>() {
             self.decisions.push(Noted { at, node, event: decision.clone() });
@@ -153,6 +174,24 @@ impl Journal {
             *highest = shown.stamp.max(*highest);
         } else if let Some(PartEvent::Reached { machine, state }) = event.downcast_ref() {
             *self.states.entry((machine, state)).or_default() += 1;
+        } else if let Some(PartEvent::ClockMoved(by_us)) = event.downcast_ref() {
+            self.read_clock((node, started), at, *by_us);
+        }
+    }
+
+    /// Reads the cluster's time of the running process. It has to follow the monotonic clock, but for the node's own moves.
+    fn read_clock(&mut self, process @ (node, _): (HostId, Millis), at: Millis, moved_us: i64) {
+        let at_start =
+            clock::cluster_us() as i64 - clock::since(clock::process_base_instant()).as_micros() as i64;
+        let known = self.clocks.insert(process, at_start);
+        let jump_ms = known.map_or(0, |known| at_start - moved_us - known) / 1000;
+        assert!(
+            jump_ms == 0,
+            "{} n{node}: the cluster's clock has jumped by {jump_ms} ms without a vote",
+            Seconds(at)
+        );
+        if known.is_none() || moved_us != 0 {
+            self.leads.push(Noted { at, node, event: clock::cluster_ms() as i64 - at as i64 });
         }
     }
 
@@ -170,12 +209,17 @@ impl Journal {
             MessageEvent::Named { publish, crc32, .. } => {
                 self.names.entry(*crc32).or_default().push((at, name_of_publish(*publish)));
                 self.origins.insert(publish.origin, node);
+                self.last_origins.insert((node, publish.number), publish.origin);
             }
-            MessageEvent::Added { publish, receiver } => self
-                .waits
-                .entry(name_of_publish(*publish))
-                .or_default()
-                .push(Noted { at, node, event: receiver.clone() }),
+            MessageEvent::Added { publish, receiver, from } => {
+                let event = (receiver.clone(), *from);
+                self.takings.entry(name_of_publish(*publish)).or_default().push(Noted { at, node, event })
+            }
+            &MessageEvent::Obsolete { publish, why: event } => {
+                let own = self.last_origins.get(&(node, publish.number)).filter(|_| publish.origin == 0);
+                let origin = own.copied().unwrap_or(publish.origin);
+                self.obsolete.entry((origin, publish.number)).or_default().push(Noted { at, node, event })
+            }
             MessageEvent::Removed { publishes, .. } if publishes.count() == 0 => {}
             MessageEvent::Removed { why, receiver, publishes } => {
                 self.lost.extend(publishes.names().take_while(|_| why.is_loss()).map(name_of_publish));

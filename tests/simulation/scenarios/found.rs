@@ -3,6 +3,7 @@
 use rumormq::config::{Config, TransportChoice};
 use rumormq::emulation::NetworkProfile;
 
+use crate::harness::decisions::{Change, Decisions};
 use crate::harness::isolation::{isolated, run_if_isolated};
 use crate::harness::journal::Journal;
 use crate::harness::mqtt::EXPIRY_SECS;
