@@ -135,6 +135,10 @@ impl SessionInstaller {
             ancestry.notes.had_below.extend(replica_positions_by_origin(part));
             session.continue_from_replica(part);
         }
+        if matches!(source, SessionSnapshotSource::Backup) {
+            // The client may hold the identifiers of messages from after the export, and would take new ones for duplicates.
+            session.skip_possibly_used_packet_ids();
+        }
         session.randomize_packet_id_skip(getrandom::u64().unwrap_or_default());
         // A node that was not asked yet may still have an older state of this session, or a replica of it.
         cluster.inspect(|it| match is_restored {

@@ -57,6 +57,7 @@ struct Seen {
     had_session: bool,
     payloads: Vec<String>,
     topics: BTreeSet<String>,
+    packet_ids: Vec<PacketId>,
 }
 
 impl Script {
@@ -352,6 +353,11 @@ impl Client {
         std::mem::take(&mut self.seen.lock().payloads)
     }
 
+    /// Returns the packet identifiers of all messages that the client has got.
+    pub fn packet_ids(&self) -> Vec<PacketId> {
+        self.seen.lock().packet_ids.clone()
+    }
+
     /// Returns the topics of all messages that the client has got, sorted and each once.
     pub fn topics(&self) -> Vec<String> {
         self.seen.lock().topics.iter().cloned().collect()
@@ -393,6 +399,7 @@ async fn serve(
                 Packet::Publish(publish) => {
                     seen.lock().topics.extend(publish.topic.as_ref().map(|topic| topic.as_str().to_owned()));
                     seen.lock().payloads.push(String::from_utf8_lossy(publish.payload).into_owned());
+                    seen.lock().packet_ids.extend(publish.packet_id);
                     seen.lock().flagged += usize::from(publish.retain);
                     let answer = if publish.qos == QoS::ExactlyOnce { Packet::PubRec } else { Packet::PubAck };
                     if let Some(id) = publish.packet_id {

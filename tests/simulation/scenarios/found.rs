@@ -241,3 +241,27 @@ fn a_session_that_a_forgotten_node_has_claimed_but_not_received_is_no_loss() {
         }
     });
 }
+
+/// A client that still waits for the PUBREL of such an identifier would take the new message for a duplicate.
+#[test]
+fn an_imported_session_avoids_the_packet_identifiers_that_were_used_after_its_export() {
+    isolated(|seed| {
+        let (script, mut operator) = (&mut Script::new(seed, 1, |_| {}), Decisions::default());
+        leave_session(script, 1, "c", "t");
+        operator.export(&mut script.nodes);
+        let receive = |script: &mut Script| {
+            publish(script, 1, "t", 0..3);
+            let client = script.connect(1, lasting("c"));
+            gets(script, &client, 0..3, SOON);
+            script.nodes.world.kill(client.host);
+            client.packet_ids()
+        };
+        let used = receive(script);
+        let clean = script.client(1, "c");
+        script.nodes.world.kill(clean.host);
+        script.nodes.world.run(SOON);
+        operator.make(Change::Import, &mut script.nodes, 1);
+        let later = receive(script);
+        assert!(later.iter().all(|id| !used.contains(id)), "{later:?} after {used:?}");
+    });
+}
