@@ -6,7 +6,7 @@ use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 use rumormq_custody::{SessionCatchUpPositions, SessionCatchUpRange};
-use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_gossip::Stamp;
 use rumormq_machine::clock;
 use rumormq_mqtt::topic::TopicFilter;
 use rumormq_router::observation::trace::{Happening, TraceEvent};
@@ -15,7 +15,6 @@ use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, BlockRef, CountedPublishIds, LossReason, MessageRun,
     NoLongerOwedReason,
 };
-use rumormq_wire::origin_id_of;
 
 use crate::broker::client::Client;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
@@ -63,8 +62,7 @@ impl OutgoingHandovers {
             .cluster()
             .filter(|_| client.is_traced())
             .and_then(|cluster| cluster.sets.session_node(id));
-        let cluster = self.context.cluster().filter(|cluster| cluster.replicas.is_stopping());
-        let told = cluster.map(|cluster| cluster.context.live_origins()).unwrap_or_default();
+        let told = self.context.cluster().map_or(&[][..], |cluster| cluster.replicas.peers_told_of_stop());
         let mut state = client.lock();
         // Keep the session if this node has a later claim, or an opening connection is about to make one. The cluster
         // then decides the owner again.
@@ -85,11 +83,10 @@ impl OutgoingHandovers {
         } else {
             state.detach();
             // Drop shared messages whose origins know that this node stops: those origins give them to other members.
-            let is_told = |origin: &IncarnationId| told.contains(&origin_id_of(origin));
             if !told.is_empty() {
-                state
-                    .session
-                    .take_queued(|it| it.token.as_ref().and_then(|it| it.origin()).is_some_and(&is_told));
+                state.session.take_queued(|it| {
+                    it.token.as_ref().and_then(|it| it.origin()).is_some_and(|origin| told.contains(origin))
+                });
             }
             (state.record.shipped, state.record.departs) = (false, true);
             let ancestry = state.record.lineage.ancestry.allocate();

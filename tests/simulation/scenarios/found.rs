@@ -265,3 +265,19 @@ fn an_imported_session_avoids_the_packet_identifiers_that_were_used_after_its_ex
         assert!(later.iter().all(|id| !used.contains(id)), "{later:?} after {used:?}");
     });
 }
+
+/// The origin has deleted its stored copies, because the member's node has them.
+#[test]
+fn a_stopping_node_keeps_the_shared_messages_of_an_origin_that_has_died_unnoticed() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 3, "c", "$share/g/t");
+        publish(script, 2, "t", 0..5);
+        script.nodes.world.run(SOON);
+        script.nodes.world.power_off(2);
+        script.nodes.terminate(3);
+        script.nodes.world.run(20);
+        let client = script.connect(1, lasting("c"));
+        gets(script, &client, 0..5, SOON);
+    });
+}

@@ -40,7 +40,7 @@ mod successors;
 mod takeover;
 mod waking;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 use parking_lot::Mutex;
@@ -107,6 +107,8 @@ pub struct Replicas {
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
+    /// The peers that have confirmed this node's stop.
+    told_of_stop: OnceLock<Vec<IncarnationId>>,
     /// A random number that identifies this process. It is gossiped under the key [`PROCESS_IDENTITY_KEY`].
     process: u64,
     life: Mutex<NodeLifecycle>,
@@ -161,6 +163,7 @@ impl Replicas {
             gaps: Default::default(),
             blocks: Default::default(),
             given_up: Mutex::new(ExpiringMap::new(MEMBERS_BEING_FORGOTTEN_MAX, WhenFull::ReplaceEarliest)),
+            told_of_stop: OnceLock::new(),
             process: getrandom::u64().unwrap_or_default(),
             life_steps: Mutex::default(),
             has_rounds: Notify::new(),

@@ -7,7 +7,7 @@ use rumormq_custody::{
     DepartedNodeTakeover, ForgetMemberAnswer, NeededBlocks, QuestionRoundPauseRange, ReplicationWaitOnStop,
     UnmovedSessions,
 };
-use rumormq_gossip::NodeName;
+use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::clock;
 use rumormq_wire::custody::CustodyQuestion;
 
@@ -35,6 +35,19 @@ impl Replicas {
                 !has_answered
             });
         }
+    }
+
+    /// Finds out which peers know that this node stops: those that answer a question which follows the announcement.
+    pub(super) async fn confirm_stop_with_peers(self: Arc<Self>) {
+        let mut asker = PeerQuestionRounds::new(&self, QuestionRoundPauseRange::PROMPT);
+        let (peers, question) = (self.context.reachable(), CustodyQuestion::Blocks(Vec::new()));
+        let answers = asker.ask::<NeededBlocks>(&peers, &question).await;
+        let _ = self.told_of_stop.set(answers.others.into_keys().collect());
+    }
+
+    /// Returns the peers that have confirmed this node's stop. They give their shared messages to members on other nodes.
+    pub fn peers_told_of_stop(&self) -> &[IncarnationId] {
+        self.told_of_stop.get().map_or(&[], Vec::as_slice)
     }
 
     /// Waits until the other nodes of the site have complete replicas without this node, which is stopping.

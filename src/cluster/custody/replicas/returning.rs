@@ -89,6 +89,7 @@ impl Replicas {
     pub fn note_stopping(self: &Arc<Self>) {
         self.update_lifecycle(NodeLifecycle::handle_stop);
         self.transport.spawn(self.clone().probe_replicated_nodes());
+        self.transport.spawn(self.clone().confirm_stop_with_peers());
     }
 
     /// Returns whether sessions of this node's earlier incarnations may be only on a node that is unreachable.
