@@ -167,6 +167,10 @@ impl ForwardStream {
     ) {
         self.last += 1;
         self.receipts += usize::from(receipt.is_some());
+        // Nobody would send this message again, so it has to be stored, also behind forwards whose publishers still wait.
+        if receipt.is_none() && self.receipts > 0 {
+            self.store_unaccepted();
+        }
         self.has_expiring |= message.expires_at.is_some();
         let is_latest_only = self.charge.budget().blocks().latest_only.filters.matches(message.topic());
         let mut forward = Forward::new(self.last, SavedForward { publication, message, since: now });

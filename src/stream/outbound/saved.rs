@@ -86,10 +86,12 @@ impl ForwardStream {
 
     /// Returns about how many changes [`ForwardStream::save`] would report. It is 0 only if there are none.
     pub fn unsaved(&self) -> usize {
-        let late = self.unsaved_delayed_forwards(0).count();
+        let from = self.log.index_of(self.first.max(self.saved + 1));
+        let wanted = self.log.index_of(self.to_store + 1).saturating_sub(from);
+        let unaccepted = self.unsaved_delayed_forwards(0).count().max(wanted);
         self.log.unsaved()
-            + late
-            + if late > 0 || self.is_overdue { self.unsaved_accepted().count() } else { 0 }
+            + unaccepted
+            + if unaccepted > 0 || self.is_overdue { self.unsaved_accepted().count() } else { 0 }
     }
 
     /// Confirms the receipts that have waited until the forwards up to this one are stored.
@@ -154,8 +156,9 @@ mod tests {
         push(&mut stream, "a", None);
         push(&mut stream, "b", None);
         push(&mut stream, "waits", Some(receipt(1)));
-        push(&mut stream, "c", None);
         assert_eq!(save(&mut stream), "1 a, 2 b");
+        push(&mut stream, "c", None);
+        assert_eq!(save(&mut stream), "1 a, 2 b, 3 waits, 4 c");
         stream.confirm_overdue_receipts(now, Duration::ZERO, &mut Vec::new());
         assert_eq!(save(&mut stream), "1 a, 2 b, 3 waits, 4 c");
         stream.handle_ack(2, 2, now, &mut Vec::new());

@@ -281,3 +281,25 @@ fn a_stopping_node_keeps_the_shared_messages_of_an_origin_that_has_died_unnotice
         gets(script, &client, 0..5, SOON);
     });
 }
+
+/// Nobody would send the delayed message again, although a publisher still waits for the forward before it.
+#[test]
+fn a_delayed_message_that_is_on_its_way_outlives_the_kill_of_all_nodes() {
+    isolated(|seed| {
+        let script = &mut Script::configured_on(seed, 2, named("satellite"), 3 * MINUTE, |it| {
+            it.extras.max_delayed_messages = 10
+        });
+        leave_session(script, 1, "c", "t");
+        script.nodes.world.run(MINUTE);
+        let publisher = script.client(2, "p");
+        publisher.send("$delayed/10/t", "delayed");
+        script.nodes.world.run(9_900);
+        publisher.send("t", "unanswered");
+        script.nodes.world.run(600);
+        (1..=2).for_each(|node| script.nodes.world.kill(node));
+        (1..=2).for_each(|node| script.nodes.start(node));
+        script.awaits("the node is ready", MINUTE, |it| it.nodes.is_ready(1));
+        let client = script.connect(1, lasting("c"));
+        script.awaits("the delayed message", MINUTE, |_| client.has_got("delayed"));
+    });
+}
