@@ -385,7 +385,8 @@ impl SessionInstaller {
             let unknown = SessionRecencyRank { connected: claim, changes: u64::MAX };
             let is_older =
                 (if has_version { other.rank_of(&filter) } else { unknown }) <= own.rank_of(&filter);
-            let is_unknown = began.is_some() && own_began > began && !own.notes.changed.contains_key(&filter);
+            let is_unknown = began.is_some() && own_began > began && !own.notes.changed.contains_key(&filter)
+                || other.has_inherited(&filter, &own);
             if is_older && (!is_unknown || client.lock().record.subscriptions.contains_key(&filter)) {
                 continue;
             }

@@ -196,6 +196,14 @@ impl SessionMergeMetadata {
             .map_or(self.complete_up_to_rank(), |changed| self.complete_up_to_rank().max(*changed))
     }
 
+    /// Returns whether this instance has a subscription only from a merge, which `twin` has not had. Both know the same
+    /// changes, and none of them has ended it.
+    pub fn has_inherited(&self, filter: &SubscriptionFilter, twin: &SessionMergeMetadata) -> bool {
+        self.version.has_merged()
+            && self.rank_of(filter) == twin.rank_of(filter)
+            && !twin.notes.changed.contains_key(filter)
+    }
+
     /// Returns whether this instance of the session has had all messages of `other`. If `other` was just recovered from
     /// a disk or a replica, only its messages up to the recovery count.
     pub fn includes(&self, other: &SessionMergeMetadata) -> bool {
@@ -252,5 +260,25 @@ mod tests {
             stale.clear_recovered_if_known_to(&owner);
             assert_eq!(stale.fresh.is_some(), is_fresh, "{last} {is_merged}");
         }
+    }
+
+    /// A new session from a partition reaches two nodes, and only one of them has the client's former session.
+    #[test]
+    fn a_subscription_from_a_merge_reaches_the_twin_unless_the_client_has_ended_it() {
+        let filter = SubscriptionFilter::parse("a").expect("a filter");
+        let holding = |connected, series| {
+            let mut holding = SessionMergeMetadata::EMPTY.clone();
+            holding.version.advance(1, || series);
+            holding.version.rank = SessionRecencyRank { connected, changes: 0 };
+            holding
+        };
+        let (former, mut twin) = (holding(1, 1), holding(2, 2));
+        let mut merged = twin.clone();
+        assert!(!merged.has_inherited(&filter, &twin));
+        merged.version.merge(&former.version);
+        merged.merge_subscription_changes(&former);
+        assert!(merged.has_inherited(&filter, &twin));
+        twin.notes.changed.insert(filter.clone(), twin.version.rank);
+        assert!(!merged.has_inherited(&filter, &twin));
     }
 }
