@@ -21,7 +21,9 @@ impl ClusterContext {
         // A node that has started with its clock ahead has an incarnation in the future, which tells nothing.
         let now_ms = clock::cluster_ms();
         let since_ms = if since_ms > now_ms { 0 } else { since_ms };
-        self.blocks().losses.unknown.note(start, reason, (since_ms, now_ms), client);
+        // This node has started without that start's disk. If such a disk is back later, it may be an older copy.
+        let may_return = start.name != *self.name_of_node();
+        self.blocks().losses.unknown.note((start, may_return), reason, (since_ms, now_ms), client);
         self.changes.note();
     }
 

@@ -99,9 +99,10 @@ impl UnknownLoss {
 
 impl UnknownLosses {
     /// Notes that messages which `start` has acknowledged in this time may be gone, and with them the session of `client`.
+    /// Unless `may_return`, the notice stays also if that start's disk is back.
     pub fn note(
         &self,
-        start: &IncarnationId,
+        (start, may_return): (&IncarnationId, bool),
         reason: LossReason,
         (since_ms, until_ms): (u64, u64),
         client: Option<&str>,
@@ -111,7 +112,7 @@ impl UnknownLosses {
         let sessions = client.map(|it| it[..it.floor_char_boundary(NAMED_SESSIONS_MAX.1)].to_owned());
         let notice = UnknownLoss {
             node: node.to_owned(),
-            start: (!matches!(reason, LossReason::Abandoned | LossReason::Unjoined))
+            start: (may_return && !matches!(reason, LossReason::Abandoned | LossReason::Unjoined))
                 .then_some(start.incarnation.0),
             reason: label.to_owned(),
             since_ms: since_ms.min(until_ms),
@@ -177,9 +178,14 @@ mod tests {
             incarnation: Incarnation(number),
         };
         for number in 1..100 {
-            losses.note(&start(number), LossReason::Isolated, (number * 1000, number * 1000 + 500), None);
+            losses.note(
+                (&start(number), true),
+                LossReason::Isolated,
+                (number * 1000, number * 1000 + 500),
+                None,
+            );
         }
-        losses.note(&start(1), LossReason::Session, (1000, 1000), Some("pump"));
+        losses.note((&start(1), true), LossReason::Session, (1000, 1000), Some("pump"));
         assert_eq!(losses.keys(|_| true).len(), NOTICES_PER_NODE_MAX);
         assert_eq!(
             losses.keys(|it| it.start.is_none()).len(),

@@ -282,6 +282,27 @@ fn a_stopping_node_keeps_the_shared_messages_of_an_origin_that_has_died_unnotice
     });
 }
 
+#[test]
+fn an_old_copy_of_a_lost_disk_withdraws_no_notice() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "c", "t");
+        let old = script.nodes.world.disk(2).snapshot();
+        script.separate(&[2], &[1, 3], true);
+        script.nodes.world.run(SOON);
+        publish(script, 2, "t", 0..5);
+        script.nodes.world.power_off(2);
+        script.separate(&[2], &[1, 3], false);
+        for contents in [Default::default(), old] {
+            script.nodes.world.disk(2).restore(contents);
+            script.nodes.start(2);
+            script.nodes.world.run(4 * SOON);
+            assert!(notices(script).contains(&"n2 isolated".to_owned()), "{:?}", notices(script));
+            stop(script, 2);
+        }
+    });
+}
+
 /// Nobody would send the delayed message again, although a publisher still waits for the forward before it.
 #[test]
 fn a_delayed_message_that_is_on_its_way_outlives_the_kill_of_all_nodes() {
