@@ -84,6 +84,8 @@ pub struct ForwardStream {
     newest: Option<Box<NewestMessages>>,
     /// Set while sending waits until the destination has the forwards of this node's earlier incarnations.
     pub pause: Option<StreamPause>,
+    /// Whether the destination was removed for good, so that the stream takes no more forwards.
+    pub has_ended: bool,
     /// The filter for forwards that were queued while the destination's routes were unknown.
     pub sieve: UnroutedForwardFilter,
 }
@@ -152,6 +154,7 @@ impl ForwardStream {
             ahead: Default::default(),
             newest: None,
             pause: None,
+            has_ended: false,
             sieve: UnroutedForwardFilter::Off,
         }
     }

@@ -265,6 +265,10 @@ impl Peer {
         done: &mut Vec<Receipt>,
     ) {
         let mut state = self.state.lock();
+        // A route may outlive its peer for a moment. Nothing would store this forward, or answer its publisher.
+        if state.stream.has_ended {
+            return done.extend(receipt);
+        }
         let reachable = state.is_reachable();
         state.stream.push(publication, message, shares, receipt, now);
         self.activity.note();
@@ -717,3 +721,6 @@ impl PeerState {
 }
 
 const _: () = assert!(QUEUED_FORWARD_BYTES_MAX < frame::MAX_BODY_LEN);
+
+#[cfg(test)]
+mod tests;

@@ -133,6 +133,7 @@ impl ForwardStreams {
     /// Empties the buffer of a peer that is removed. Returns its messages.
     pub(crate) fn drop_buffer(&self, peer: &Arc<Peer>, now: Instant) -> CountedPublishIds {
         let mut done = Vec::new();
+        peer.stream().has_ended = true;
         let dropped = peer.stream().clear(now, &mut done);
         self.saved_forwards.abandon(peer);
         confirm_all(done, now);
