@@ -10,7 +10,7 @@ use rumormq_machine::event::{self, PartEvent};
 
 use super::ClusterTransport;
 use super::handshakes::Handshakes;
-use super::life::NameTaken;
+use super::life::{NameContest, NameTaken};
 use super::refusal_log::{LinkConfigConflict, advice_for_link_refusal};
 use crate::link::LinkError;
 
@@ -42,9 +42,10 @@ impl ClusterTransport {
         }
         // A peer that has not answered for so long may have been suspended, and has then not tested its link.
         let contested = &mut *self.life.name_contested.lock();
-        let first = contested.filter(|(_, last)| now < *last + ASK_AGAIN_AFTER).map_or(now, |it| it.0);
-        *contested = Some((first, now));
-        match now.saturating_duration_since(first) < ASK_AGAIN_AFTER + 8 * handshake {
+        let ongoing = contested.filter(|it| now < it.last + ASK_AGAIN_AFTER);
+        let (first, slowest) = ongoing.map_or((now, handshake), |it| (it.first, it.slowest.max(handshake)));
+        *contested = Some(NameContest { first, last: now, slowest });
+        match now.saturating_duration_since(first) < ASK_AGAIN_AFTER + 8 * slowest {
             true => Err(LinkError::NameContested(holder.clone())),
             false => Err(LinkError::SameName(holder.clone())),
         }

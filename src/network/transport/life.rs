@@ -34,8 +34,7 @@ pub(super) struct TransportLifecycle {
     was_synced: AtomicBool,
     /// Whether the node announces itself to others.
     speaks: AtomicBool,
-    /// Since when peers have kept reporting that another node has this name, and when they last did.
-    pub name_contested: Mutex<Option<(Instant, Instant)>>,
+    pub name_contested: Mutex<Option<NameContest>>,
     /// Set if this node finds, before it is ready, that another live node has its name.
     name_taken: OnceLock<NameTaken>,
     /// When this node, alone in its site, began to wait for a WAN link.
@@ -43,6 +42,15 @@ pub(super) struct TransportLifecycle {
     has_ended: AtomicBool,
     /// The tasks that run until the node stops.
     tasks: Mutex<Vec<AbortHandle>>,
+}
+
+/// A series of handshakes in which peers have reported that another node has this node's name.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct NameContest {
+    pub first: Instant,
+    pub last: Instant,
+    /// The longest of these handshakes. A starved peer needs as much more time to test its link.
+    pub slowest: Duration,
 }
 
 /// The error for a node whose name another live node has.

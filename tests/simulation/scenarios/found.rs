@@ -303,6 +303,26 @@ fn an_old_copy_of_a_lost_disk_withdraws_no_notice() {
     });
 }
 
+#[test]
+#[ignore = "slow"]
+fn a_reboot_beside_a_starved_peer_is_no_conflict_of_names() {
+    isolated(|seed| {
+        let script = &mut Script::configured_on(seed, 2, named("wifi"), MINUTE, |config| {
+            config.cluster_transport = TransportChoice::Quic
+        });
+        script.nodes.world.run(MINUTE);
+        script.nodes.world.power_off(2);
+        script.nodes.start(2);
+        for runs in [100, 30, 30, 1_500] {
+            script.nodes.world.run(runs);
+            script.nodes.world.pause(1);
+            script.nodes.world.run(3_000);
+            script.nodes.world.resume(1);
+        }
+        script.awaits("the new start is ready", MINUTE, |it| it.nodes.is_ready(2));
+    });
+}
+
 /// Nobody would send the delayed message again, although a publisher still waits for the forward before it.
 #[test]
 fn a_delayed_message_that_is_on_its_way_outlives_the_kill_of_all_nodes() {
