@@ -61,6 +61,7 @@ impl ForwardStreams {
     /// Drops from this node's own streams each run (a range of paged-out messages) in which all messages have expired.
     pub fn purge_runs(&self, clocks: InstantWallConverter, steps: &ClockSteps) {
         self.context.peers.all().iter().for_each(|peer| peer.stream().purge_runs(clocks, steps));
+        self.context.activity.note_if(|| self.unsaved_forwards() > 0);
     }
 
     /// Drops from this node's own streams the forwards in memory that have expired during a downtime.
@@ -72,6 +73,7 @@ impl ForwardStreams {
     /// Drops at least this many bytes of the oldest forwards in the largest stream. Returns its destination and the
     /// forwards, or `None` if all streams are empty.
     pub fn drop_from_largest(&self, bytes: usize) -> Option<(NodeName, CountedPublishIds)> {
+        self.context.activity.note();
         let sized = self.context.peers.all().into_iter().map(|peer| {
             let kept = peer.stream().kept_bytes();
             (kept, peer)
