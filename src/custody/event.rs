@@ -3,6 +3,8 @@
 
 #![allow(missing_docs, reason = "each variant describes its fields")]
 
+use std::time::Duration;
+
 use rumormq_gossip::{IncarnationId, MemberState, Stamp};
 use rumormq_machine::event::{self, Event, TARGET};
 use rumormq_storage::backlog::CountedPublishIds;
@@ -66,8 +68,8 @@ pub enum NodeEvent {
     TookOver { of: IncarnationId },
     /// Messages go to other members of their groups, because `holder` is gone or has not got them.
     SharedAgain { holder: IncarnationId, publishes: CountedPublishIds },
-    /// The oldest records of a history are deleted for lack of room.
-    RecordsEvicted { history: String },
+    /// The oldest records of a history are deleted for lack of room. Those that are younger than `kept` stay.
+    RecordsEvicted { history: String, kept: Duration },
     /// A retained message that only a forward has brought is taken back, because the replicated table has not got it.
     RetainedWithdrawn { topic: String },
 }

@@ -221,10 +221,18 @@ impl Judge<'_> {
         dropped.chain(ended).any(|at| at >= due || self.excuses.is_skewed(&(sent..due + 1)))
     }
 
-    /// Returns whether a node has deleted records since this one, and the reader has begun after that or was told of a gap.
+    /// Returns whether a node has deleted records since this one, and before a later one of its connection has arrived. The reader
+    /// has to have begun after that, or be told of a gap.
     fn is_evicted(&self, id: MessageId, reader: DeviceId) -> bool {
         let (history, sent) = (self.history, self.history.messages[id].sent[0].0);
-        let Some(evicted) = history.evictions().filter(|at| *at >= sent).min() else { return false };
+        let on = history.messages[id].sent[0].1;
+        let later = history.messages[id + 1..]
+            .iter()
+            .filter(|it| it.kind == Kind::Record && it.sent.len() == 1 && it.sent[0].1 == on);
+        let passed = later.flat_map(|it| history.arrivals(it, reader)).min().unwrap_or(Millis::MAX);
+        let Some(evicted) = history.evictions_of(sent).filter(|at| (sent..passed).contains(at)).min() else {
+            return false;
+        };
         let own = || history.connections_of(reader);
         // One notice stands for all gaps until the next record.
         let records = own().flat_map(|(on, _)| &history.arrivals_on[on]).map(|(at, _)| *at);

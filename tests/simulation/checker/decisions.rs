@@ -64,6 +64,12 @@ impl History {
         self.journal.names_of(&self.payload(id)).len() > 1
     }
 
+    /// Returns whether a publisher has sent a message again, and a node has taken it for new after a later one.
+    pub(super) fn is_published_after(&self, older: MessageId, later: MessageId) -> bool {
+        let last = |id| self.journal.names_of(&self.payload(id)).last().map(|(at, _)| *at);
+        self.messages[older].sent.len() > 1 && self.is_published_again(older) && last(older) > last(later)
+    }
+
     /// Returns the publishes of the message with this payload, each with its time and its node.
     fn publishes_of(&self, payload: &str) -> Vec<(Millis, HostId)> {
         self.journal
@@ -181,13 +187,16 @@ impl History {
             .is_some_and(|(most, least)| most.abs_diff(*least) > 2 * CLOCKS_APART)
     }
 
-    /// Returns the times at which nodes have deleted records for lack of room.
-    pub(super) fn evictions(&self) -> impl Iterator<Item = Millis> {
-        self.journal
-            .decisions
-            .iter()
-            .filter(|it| matches!(it.event, NodeEvent::RecordsEvicted { .. }))
-            .map(|it| it.at)
+    /// Returns the times at which nodes have deleted records for lack of room, of which some were younger than this time.
+    pub(super) fn evictions_of(&self, recorded: Millis) -> impl Iterator<Item = Millis> {
+        let reaches = move |it: &&Noted<NodeEvent>| match it.event {
+            NodeEvent::RecordsEvicted { kept, .. } => {
+                recorded + kept.as_millis() as Millis <= it.at + CLOCKS_APART
+                    || it.at > recorded && self.have_clocks_differed(&(recorded..it.at))
+            }
+            _ => false,
+        };
+        self.journal.decisions.iter().filter(reaches).map(|it| it.at)
     }
 }
 

@@ -258,6 +258,7 @@ impl Judge<'_> {
                 ReportedWithNode => origins().any(|it| self.excuses.is_destroyed(it, acknowledged))
                     && self.excuses.is_reported_with_node(id, device),
                 LateArrival => value.is_some_and(is_late),
+                Resent => value.is_some_and(|older| history.is_published_after(older, id)),
                 AllStateLost => self.excuses.is_all_lost_after(sent),
             }) {
                 let text = format!("n{node} has {value:?} for {}", history.message(id, device));

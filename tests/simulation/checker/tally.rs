@@ -31,28 +31,28 @@ excuses! {
     ReportedWithNode: [24, 15], "reference/delivery", "No second machine is lost before the new replica is complete.";
     ReportedUnjoined: [4, 4], "reference/delivery", "A new or wiped node reaches a member before clients publish.";
     SessionEnded: [53, 39], "reference/delivery", "the session is not persistent and its connection ends";
-    Expired: [61, 63], "reference/delivery", "The message or its session expires";
-    Replaced: [100, 100], "reference/delivery", "a newer message replaces it.";
+    Expired: [10, 36], "reference/delivery", "The message or its session expires";
+    Replaced: [20, 68], "reference/delivery", "a newer message replaces it.";
     Evicted: [69, 64], "reference/histories", "Records are deleted early when";
     OlderReplica: [74, 46], "reference/delivery", "It finds an older replica, or none.";
     DestroyedReplica: [41, 31], "reference/delivery", "A machine is lost while its keeper crashes or is unreachable.";
-    AllStateLost: [9, 6], "reference/delivery", "They begin a new cluster, and none of them can report that.";
+    AllStateLost: [9, 7], "reference/delivery", "They begin a new cluster, and none of them can report that.";
     OldDirectory: [10, 10], "reference/delivery", "A node starts from an old copy of its data directory.";
-    Imported: [9, 6], "reference/operations", "Clients may get messages again that were delivered after the export.";
+    Imported: [6, 4], "reference/operations", "Clients may get messages again that were delivered after the export.";
     Damage: [22, 8], "reference/backlogs", "Wills and messages may then arrive twice";
-    Resent: [6, 4], "reference/delivery", "The publisher resends a message that another node may already have.";
-    SharedAgain: [81, 44], "reference/delivery", "The message is sent to a member again.";
+    Resent: [3, 3], "reference/delivery", "The publisher resends a message that another node may already have.";
+    SharedAgain: [25, 16], "reference/delivery", "The message is sent to a member again.";
     OtherConnection: [10, 15], "reference/delivery", "Messages from one publisher connection arrive in order";
     RecorderUnreachable: [14, 5], "reference/histories", "Its records arrive later, out of";
-    NoCommonTime: [10, 15], "reference/clustering", "The side whose clock is ahead wins.";
+    NoCommonTime: [8, 6], "reference/clustering", "The side whose clock is ahead wins.";
     LateArrival: [13, 11], "reference/delivery", "the one that reached its node last wins";
     HeldInTransit: [60, 15], "reference/delivery", "The time that a message waits on a node or a relay counts";
     NodeDown: [9, 7], "reference/delivery", "After a crash, the restarted node publishes the wills of the clients that were connected";
-    FullDisk: [5, 4], "reference/delivery", "It refuses QoS 1 and 2 publishes that are retained";
-    WillInPartition: [22, 16], "concepts/sessions", "The will of a connected client may be published";
-    SecondWill: [54, 29], "reference/delivery", "A will may be published twice in these cases";
+    FullDisk: [4, 3], "reference/delivery", "It refuses QoS 1 and 2 publishes that are retained";
+    WillInPartition: [11, 10], "concepts/sessions", "The will of a connected client may be published";
+    SecondWill: [3, 3], "reference/delivery", "A will may be published twice in these cases";
     NoCorrection: [3, 3], "reference/delivery", "if it could repeat a delivery with QoS 2";
-    UnspreadReport: [36, 16], "reference/backlogs", "A report that has reached no other node";
+    UnspreadReport: [36, 17], "reference/backlogs", "A report that has reached no other node";
 }
 
 /// Judges one outcome, as in `is_unexcused!(tally, Lost, is_bad, { Expired => has_expired() })`. Returns whether it is bad, and
