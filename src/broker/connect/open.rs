@@ -187,6 +187,8 @@ impl ClientConnector {
                 let is_present = state.epoch > 0 && !state.record.is_new_session_unconfirmed();
                 if is_present && may_have_moved {
                     state.session.skip_possibly_used_packet_ids();
+                    // That node may have skipped from the same identifier, at another time.
+                    state.session.randomize_packet_id_skip(clock::cluster_ms());
                 }
                 let answer = self.connack(connect, &limits, set, is_present);
                 let mut negotiated = negotiate(connect, &limits.session);
