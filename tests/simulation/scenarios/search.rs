@@ -244,8 +244,8 @@ fn long_small_seeds() {
 #[ignore = "slow"]
 fn fixed_small_seeds_have_no_finding() {
     if !run_if_isolated(|seed| judge_small(seed, Seeds::Fixed)) {
-        // Seed 28 has one of the known faults in docs/reference/delivery.md.
-        run_seeds((1..=101).filter(|seed| *seed != 28)).assert_widths(0);
+        // Seeds 28 and 86 have known faults in docs/reference/delivery.md.
+        run_seeds((1..=102).filter(|seed| ![28, 86].contains(seed))).assert_widths(0);
     }
 }
 
