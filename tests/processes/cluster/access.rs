@@ -170,7 +170,7 @@ fn a_session_of_another_user_beyond_a_partition_is_not_joined() {
     publisher.publishes(publish(2, Q1, "a/2", "for nobody"));
     publisher.publishes(publish(3, Q1, "b/1", "for bob"));
     // The dead node may have used the first identifiers.
-    x.gets("PUBLISH 25034 q1 b/1 for bob");
+    x.gets_after_skip("q1 b/1 for bob");
 }
 
 /// Connects through a proxy, which names this address of the client.

@@ -8,7 +8,7 @@ use rumormq::broker::retained_backup;
 use rumormq::codec::packet::Packet;
 use rumormq::topic::Topic;
 use rumormq_mqtt::message::Message;
-use support::client::{Client, Q0, Q1, Q2, connect, lasting, options, publish};
+use support::client::{Client, Q0, Q1, Q2, ack, connect, lasting, options, publish};
 use support::processes::{Launch, PATIENCE, Process, await_converged, awaits, free_address};
 
 use super::DataDir;
@@ -166,9 +166,13 @@ fn a_backup_of_a_running_cluster_moves_to_another_one() {
         let mut subscriber = Client::start(node.mqtt_addr(), lasting(id, 3600));
         subscriber.gets("CONNACK 0x00 present");
         subscriber.gets("PUBLISH 1 q2 t/1 in flight dup");
-        subscriber.gets("PUBLISH 2 q1 t/2 queued");
+        subscriber.sends(Packet::PubRec(ack(1)));
+        subscriber.gets("PUBREL 1");
+        subscriber.sends(Packet::PubComp(ack(1)));
+        // The former cluster may have used the next identifiers since the export.
+        subscriber.gets_after_skip("q1 t/2 queued");
         subscriber.subscribes(&[("r", options(Q1))], "0x01");
-        subscriber.gets("PUBLISH 3 q1 r retained retain");
+        subscriber.gets_after_skip("q1 r retained retain");
     }
 }
 

@@ -57,7 +57,7 @@ fn messages_reach_the_disk_while_a_new_keeper_is_silent() {
     subscriber.gets("CONNACK 0x00 present");
     for number in 1..=8 {
         // A keeper that cannot be asked may have used the first identifiers.
-        subscriber.gets(&format!("PUBLISH {} q1 t {number}", 25033 + number));
+        subscriber.gets_after_skip(&format!("q1 t {number}"));
     }
 }
 

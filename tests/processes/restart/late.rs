@@ -52,8 +52,8 @@ fn a_restarted_node_still_knows_what_moved_sessions_wait_for() {
     std::thread::sleep(Duration::from_secs(1));
     next.thaw();
     // The dead node may have used the first identifiers.
-    subscriber.gets("PUBLISH 25034 q1 t late");
-    subscriber.sends(Packet::PubAck(ack(25_034)));
+    let id = subscriber.gets_after_skip("q1 t late");
+    subscriber.sends(Packet::PubAck(ack(id)));
     subscriber.waits();
 }
 

@@ -229,6 +229,20 @@ impl<S: Stream> Client<S> {
         }
     }
 
+    /// Expects a PUBLISH whose session has skipped packet identifiers, by a random distance. `expected` is its description after
+    /// the identifier, which is returned.
+    #[track_caller]
+    pub fn gets_after_skip(&mut self, expected: &str) -> u16 {
+        let frame = self.frame().expect("it is open");
+        let packet = frame.packet();
+        let Packet::Publish(Publish { packet_id: Some(id), .. }) = packet else {
+            panic!("expected {expected:?}, got {}", describe(&packet));
+        };
+        assert_eq!(describe(&packet), format!("PUBLISH {} {expected}", id.get()));
+        assert!(id.get() > 15_000, "{id:?} may have been used");
+        id.get()
+    }
+
     /// Expects these packets next, in any order.
     #[track_caller]
     pub fn gets_all_of(&mut self, expected: &[&str]) {

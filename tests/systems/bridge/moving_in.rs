@@ -208,7 +208,10 @@ fn its_clients_go_on_unchanged_and_get_all_that_waited() {
     assert_eq!(home.runs("mosquitto_sub", &format!("{by_tls} -v -C 1 -W 10")), "x mounted\n");
     let mut halfway = home.accepted("ann", old("halfway"));
     halfway.gets("PUBLISH 1 q2 two/sent a dup");
-    assert!(next(&mut halfway).ends_with(" q2 two/received b"));
+    halfway.sends(Packet::PubRec(ack(1)));
+    halfway.gets("PUBREL 1");
+    halfway.sends(Packet::PubComp(ack(1)));
+    halfway.gets_after_skip("q2 two/received b");
     halfway.sends(Packet::PubRel(ack(7)));
     halfway.gets("PUBCOMP 7");
 
