@@ -33,7 +33,7 @@ excuses! {
     SessionEnded: [53, 39], "reference/delivery", "the session is not persistent and its connection ends";
     Expired: [10, 36], "reference/delivery", "The message or its session expires";
     Replaced: [20, 68], "reference/delivery", "a newer message replaces it.";
-    Evicted: [69, 64], "reference/histories", "Records are deleted early when";
+    Evicted: [69, 69], "reference/histories", "Records are deleted early when";
     OlderReplica: [74, 46], "reference/delivery", "It finds an older replica, or none.";
     DestroyedReplica: [41, 31], "reference/delivery", "A machine is lost while its keeper crashes or is unreachable.";
     AllStateLost: [9, 7], "reference/delivery", "They begin a new cluster, and none of them can report that.";
