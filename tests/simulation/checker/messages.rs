@@ -52,7 +52,8 @@ impl Judge<'_> {
             let is_doubled = message.qos != QoS::AtLeastOnce
                 && is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                     Resent => history.is_published_again(id) && is_resent_after_fault(),
-                    Imported => history.changes_of(device).any(|it| it.event == SessionChange::Imported),
+                    Imported => history.changes_of(device).any(|it| it.event == SessionChange::Imported)
+                        && excuses.is_imported_again(sent, first, arrivals.get(1).copied().unwrap_or(Millis::MAX)),
                     OlderReplica => excuses.is_on_older_replica(device, first),
                     DestroyedReplica => excuses.may_revert(device, &(first..first + 1)) && is_rebuilt()
                         || excuses.may_revert_node(origin, &waited) && is_taken_again(),
