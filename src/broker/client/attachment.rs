@@ -6,7 +6,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-use super::OutputSourceConnection;
 use atomic_waker::AtomicWaker;
 use parking_lot::Mutex;
 use rumormq_access::origin::ClientConnectionInfo;
@@ -14,6 +13,7 @@ use rumormq_machine::pki::revocation::{RevokedCertificates, VerifiedClientCertif
 use smol_str::SmolStr;
 use tokio::sync::oneshot;
 
+use super::OutputSourceConnection;
 /// Writes to a connection's socket from any task, without waiting. Only plain TCP supports this. With other transports,
 /// the connection's own task writes.
 pub trait DirectSocketWrite: Send + Sync {

@@ -380,9 +380,7 @@ fn note_unsent(
         })
     };
     match unsent {
-        SessionDeliveryOutcome::Queued => {
-            batch.has_sealed |= context.page_backlog(client, state);
-        }
+        SessionDeliveryOutcome::Queued => batch.has_sealed |= context.page_backlog(client, state),
         SessionDeliveryOutcome::PassedOver if let Some(publish) = frames.publish() => {
             keep_skipped_at_origin(state, client.id(), context, publish, frames.application().topic, batch);
         }

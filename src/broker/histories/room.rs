@@ -141,7 +141,7 @@ impl Histories {
             let (of_page, oldest) = self.end_oldest_page(&part.key, now);
             event::emit(|| NodeEvent::RecordsEvicted {
                 history: part.key.history.to_string(),
-                kept: std::time::Duration::from_micros(oldest.map_or(0, |oldest| now.saturating_sub(oldest))),
+                kept: Duration::from_micros(oldest.map_or(0, |oldest| now.saturating_sub(oldest))),
             });
             (part.oldest, part.bytes, freed) = (oldest, part.bytes.saturating_sub(of_page), freed + of_page);
             sizes.entry(part.key.history.clone()).and_modify(|size| *size = size.saturating_sub(of_page));

@@ -12,7 +12,7 @@ use support::random::Random;
 use crate::harness::device::Plant;
 use crate::harness::history::DeviceId;
 use crate::harness::nodes::{MQTT_PORT, Nodes};
-use crate::harness::world::{self, HostId, Line, Millis, address_of};
+use crate::harness::world::{HostId, Line, Millis, address_of};
 
 /// The machine of the load balancer. Those of the boxes follow it.
 pub const BALANCER: HostId = 200;
@@ -115,13 +115,10 @@ async fn balance(plant: Arc<Mutex<Plant>>, mut random: Random) {
     let listener = SocketListener::bind(address_of(BALANCER, MQTT_PORT)).expect("the port is free");
     while let Ok((mut near, from)) = listener.accept().await {
         let node = *random.one_of(&plant.lock().nodes);
-        let is_behind = |device: &DeviceId| address_of(box_of(*device).0, from.port()) == from;
-        let device = (0..plant.lock().history.devices.len()).find(is_behind).expect("only boxes connect");
-        let plant = plant.clone();
+        let is_behind = |device: DeviceId| address_of(box_of(device).0, from.port()) == from;
+        assert!((0..plant.lock().history.devices.len()).any(is_behind), "only boxes connect");
         tokio::spawn(async move {
             let mut far = socket::connect(address_of(node, MQTT_PORT)).await?;
-            let (_, now) = world::running().expect("the load balancer runs");
-            plant.lock().history.uplinks.push((now, device));
             tokio::io::copy_bidirectional(&mut near, &mut far).await
         });
     }

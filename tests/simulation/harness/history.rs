@@ -39,8 +39,6 @@ pub struct History {
     pub imports: Vec<Millis>,
     pub journal: Journal,
     pub connections: Vec<Connection>,
-    /// The times at which the box of a device has reached a node of the hub.
-    pub uplinks: Vec<(Millis, DeviceId)>,
     pub messages: Vec<Message>,
     /// The messages that have arrived on each connection, with their times.
     pub arrivals_on: Vec<Vec<(Millis, MessageId)>>,
