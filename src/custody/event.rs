@@ -18,7 +18,7 @@ pub struct SessionEvent {
     pub change: SessionChange,
 }
 
-/// What has happened to a session.
+/// The kind of a change of a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SessionChange {
     /// A connection is accepted, with this Session Present.
@@ -68,7 +68,7 @@ pub enum NodeEvent {
     TookOver { of: IncarnationId },
     /// Messages go to other members of their groups, because `holder` is gone or has not got them.
     SharedAgain { holder: IncarnationId, publishes: CountedPublishIds },
-    /// The oldest records of a history are deleted for lack of room. Those that are younger than `kept` stay.
+    /// The oldest records of a history are deleted for lack of room. Records that are younger than `kept` stay.
     RecordsEvicted { history: String, kept: Duration },
     /// A retained message that only a forward has brought is taken back, because the replicated table has not got it.
     RetainedWithdrawn { topic: String },

@@ -11,7 +11,7 @@ use tracing::Level;
 /// The log target of all events.
 pub const TARGET: &str = "rumormq::custody";
 
-/// Something that a node has done or decided.
+/// An action or a decision of a node.
 pub trait Event: Any {
     /// Writes a line under [`TARGET`].
     fn log(&self);

@@ -170,7 +170,7 @@ impl ForwardStream {
     ) {
         self.last += 1;
         self.receipts += usize::from(receipt.is_some());
-        // Nobody would send this message again, so it has to be stored, also behind forwards whose publishers still wait.
+        // No publisher would send this message again, so it has to be stored, also behind forwards whose publishers still wait.
         if receipt.is_none() && self.receipts > 0 {
             self.store_unaccepted();
         }

@@ -124,7 +124,7 @@ impl Judge<'_> {
         self.findings.push(Finding { broken, device: Some(device), message: Some(message), text });
     }
 
-    /// Judges what is wrong as soon as it happens.
+    /// Judges the promises whose breach is final.
     fn breaches(&mut self) {
         for (device, habit) in self.history.devices.iter().enumerate() {
             match habit {
@@ -144,7 +144,7 @@ impl Judge<'_> {
         self.stamps();
     }
 
-    /// Judges what is wrong only if it stays so.
+    /// Judges the promises that only the end of a run can break.
     fn outcomes(&mut self) {
         for (device, habit) in self.history.devices.iter().enumerate() {
             self.probes(device);

@@ -85,7 +85,7 @@ pub enum Habit {
     Reader(Reader),
     /// It is steady, on the other side of the bridge.
     Bridged,
-    /// It never connects.
+    /// The device never connects.
     Absent,
 }
 

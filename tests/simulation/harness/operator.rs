@@ -61,9 +61,9 @@ pub enum Fault {
     Damage,
     /// It gets SIGSTOP. If its number is even, its machine sleeps instead.
     Pause,
-    /// It is suspended again and again, and [runs only for a moment](STUTTER) in between.
+    /// The node is suspended again and again, and [runs only for a moment](STUTTER) in between.
     Stutter,
-    /// It is [steadily slow](SLOW_NODE).
+    /// The node is [steadily slow](SLOW_NODE).
     SlowNode,
     /// No write to its disk returns.
     HangingDisk,

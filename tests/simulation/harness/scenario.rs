@@ -54,7 +54,7 @@ pub enum Room {
     Tight,
 }
 
-/// All that decides a history. As text it is JSON, with a line for each field and each step.
+/// The inputs that decide a history. As text it is JSON, with a line for each field and each step.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, bound(deserialize = "'de: 'static"))]
 pub struct Scenario {

@@ -323,7 +323,7 @@ fn a_reboot_beside_a_starved_peer_is_no_conflict_of_names() {
     });
 }
 
-/// Nobody would send the delayed message again, although a publisher still waits for the forward before it.
+/// No publisher would send the delayed message again, although one still waits for the forward before it.
 #[test]
 fn a_delayed_message_that_is_on_its_way_outlives_the_kill_of_all_nodes() {
     isolated(|seed| {

@@ -24,9 +24,9 @@ const WIDTH_OUTCOMES_MIN: u64 = 100;
 /// The purpose of a search's seeds.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Seeds {
-    /// They look for any fault.
+    /// The seeds look for any fault.
     Fresh,
-    /// They have to pass, so they avoid the frequent ones among the known faults in docs/reference/delivery.md.
+    /// The seeds have to pass, so they avoid the frequent ones among the known faults in docs/reference/delivery.md.
     Fixed,
 }
 
