@@ -14,7 +14,7 @@
 //! Only `repair` repeats anything, so a lost message costs time and nothing else. `merge` handles what
 //! arrives, and `pieces` limits how much travels at once.
 //!
-//! The other files: `members`, `departed` and `status` know the incarnations; `settlement` and `pending_acks` follow a
+//! The other files: `members`, `leaving`, `departed` and `status` know the incarnations; `settlement` and `pending_acks` follow a
 //! change until it has reached all members; `neighbours` decides which links are needed; `registers` has the stamped
 //! sets; `paths` reaches members beyond two links, and `wan_links` and `far` other sites; `turns` spreads the work for large lanes;
 //! `slot` gives numbers to incarnations, so that data of every link and lane fits into tables.
@@ -25,6 +25,7 @@ mod digest;
 mod far;
 mod gathering;
 mod lags;
+mod leaving;
 mod members;
 mod merge;
 mod neighbours;
@@ -93,6 +94,7 @@ pub struct Node {
     delta_bytes: usize,
     /// `None` without [`Node::work_in_turns`].
     withdrawals: Option<turns::Withdrawals>,
+    waiting_departures: leaving::WaitingDepartures,
     sets: Vec<ReplicatedSet>,
     /// The winners of stamped sets, by set; `None` for plain sets.
     registers: Vec<Option<StampedSetIndex>>,
@@ -271,6 +273,7 @@ impl Node {
             forgets: true,
             tombstones_until: None,
             withdrawals: None,
+            waiting_departures: Default::default(),
         }
     }
 
@@ -370,12 +373,15 @@ impl Node {
         self.outbox.clear();
     }
 
-    /// Tells the linked peers that this node leaves for good. They drop its lanes at once and tell the others. Anything
+    /// Tells the linked peers that this node leaves for good. They drop its lanes and tell the others. Anything
     /// that this node writes afterwards is lost, so call this last.
     pub fn announce_left(&mut self) {
         // The news may come back. A new lane would be a member that never leaves.
         self.restart_asked = true;
-        let digest = Arc::new(Digest { left: vec![self.me.clone()], ..Digest::default() });
+        let applied = self.heads_before_departures().map(|(it, heads)| (it.clone(), heads));
+        let own = (self.me.clone(), self.heads_of(&self.me, true));
+        let applied = [own].into_iter().chain(applied).collect();
+        let digest = Arc::new(Digest { applied, left: vec![self.me.clone()], ..Digest::default() });
         for peer in self.links.keys().chain(self.wan_links.keys()) {
             self.outbox.push_back((peer.clone(), PendingMessage::Message(Message::Digest(digest.clone()))));
         }
@@ -530,6 +536,7 @@ impl Node {
             self.send_digests(now);
         }
         self.upkeep(now);
+        self.complete_departures(now);
         self.take_turns(now);
         self.run_repairs(now);
         self.settle_all(now);

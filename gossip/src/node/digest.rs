@@ -129,9 +129,7 @@ impl Node {
 
     pub(super) fn merge_digest(&mut self, from: &IncarnationId, digest: &Digest, now: Instant) {
         let is_quiet = self.is_quiet(from);
-        for incarnation_id in &digest.left {
-            self.handle_left(incarnation_id, now);
-        }
+        self.handle_departures_in(from, digest, now);
         for incarnation_id in &digest.forgotten {
             self.handle_revoked(incarnation_id);
         }
@@ -163,6 +161,7 @@ impl Node {
                 self.peer_applied(from, *set, incarnation_id, head.seq, &own, now);
             }
         }
+        self.complete_departures(now);
         self.settle_all(now);
     }
 

@@ -52,7 +52,7 @@ impl Node {
     /// Like [`Node::handle_link_up`], for a link that loses nothing while it is up. Both ends must use this method.
     ///
     /// Observations need no heads if all links of the cluster are quiet, or if the application has [paths](Node::handle_paths).
-    pub fn handle_quiet_link_up(&mut self, peer: IncarnationId, hello: Hello, now: Instant) -> bool {
+    pub fn handle_quiet_link_up(&mut self, peer: IncarnationId, mut hello: Hello, now: Instant) -> bool {
         let told = LastSentState {
             lanes: PeerAppliedSequences::new(self.sets.len(), &self.slots),
             links: Arc::default(),
@@ -64,6 +64,7 @@ impl Node {
             asked_round: None,
             piece: PieceSize::default(),
         };
+        self.postpone_departures_in(&mut hello);
         self.open_link(peer, hello, Some(told), now)
     }
 
@@ -230,9 +231,12 @@ impl Node {
         told.wants_all = false;
         // A digest acknowledges, and that counts only with the sender's own heads.
         let named = [&self.me].into_iter().chain(changed.into_iter().filter(|it| **it != self.me));
-        let applied = named
-            .map(|incarnation_id| (incarnation_id.clone(), self.heads_of(incarnation_id, true)))
-            .collect();
+        let mut applied = Vec::from_iter(named.map(|it| (it.clone(), self.heads_of(it, true))));
+        if !left.is_empty() {
+            let named = BTreeSet::from_iter(applied.iter().map(|(it, _)| it.clone()));
+            let others = self.heads_before_departures().filter(|(it, _)| !named.contains(it));
+            applied.extend(others.map(|(it, heads)| (it.clone(), heads)));
+        }
         Some(Digest { applied, links: Vec::new(), left, forgotten: departures.1.clone() })
     }
 

@@ -206,7 +206,6 @@ impl Node {
         }
         let sets = if is_urgent { &self.wan_link_sets.urgent } else { &self.wan_link_sets.bulk };
         let delta = sets.clone().into_iter().find_map(|set| self.next_wan_link_delta(peer, set, now));
-        // The news that an incarnation has left follows the routes of the nodes that have its sessions now.
         delta
             .map(Message::Delta)
             .or_else(|| is_urgent.then(|| self.next_wan_link_digest(peer, now)).flatten())
@@ -268,7 +267,7 @@ impl Node {
     }
 
     fn merge_wan_link_digest(&mut self, from: &IncarnationId, digest: &Digest, now: Instant) {
-        digest.left.iter().for_each(|incarnation_id| self.handle_left(incarnation_id, now));
+        self.handle_departures_in(from, digest, now);
         digest.forgotten.iter().for_each(|incarnation_id| self.handle_revoked(incarnation_id));
         for (incarnation_id, heads) in &digest.applied {
             self.admit(incarnation_id, now);
@@ -284,6 +283,7 @@ impl Node {
                 }
             }
         }
+        self.complete_departures(now);
         if self.wan_links.get(from).is_some_and(|wan_link| !wan_link.is_greeted) {
             let lanes = self.cross_site_lanes();
             if let Some(wan_link) = self.wan_links.get_mut(from) {
@@ -326,7 +326,7 @@ impl Node {
         let lanes =
             wan_link.announce_at.take_if(|at| *at <= now).map(|_| std::mem::take(&mut wan_link.unannounced));
         let has_departures = std::mem::take(&mut wan_link.has_departures);
-        let mut digest = self.wan_link_digest(lanes.unwrap_or_default());
+        let (mut lanes, mut digest) = (lanes.unwrap_or_default(), Digest::default());
         if has_departures {
             let departures = self.departures();
             let (left, forgotten) =
@@ -339,6 +339,12 @@ impl Node {
                 .filter(|incarnation_id| !forgotten.contains(incarnation_id))
                 .collect();
         }
+        if !digest.left.is_empty() {
+            lanes.extend(
+                self.cross_site_lanes().into_iter().filter(|(set, _)| self.precedes_departures(*set)),
+            );
+        }
+        digest.applied = self.wan_link_digest(lanes).applied;
         (digest != Digest::default()).then(|| Message::Digest(Arc::new(digest)))
     }
 

@@ -2,7 +2,7 @@
 
 use rumormq_gossip::chitchat::{self, Liveness};
 use rumormq_gossip::probe::MemberLiveness;
-use rumormq_gossip::{Head, Incarnation, Observation, SetId};
+use rumormq_gossip::{Head, Incarnation, Observation, SetId, Status};
 use rumormq_wire::gossip::REPLICATED_SET_SPECS;
 use rumormq_wire::{
     LAST_FOUND_INCARNATION_KEY, PROCESS_IDENTITY_KEY, RECOVERY_STATUS_KEY, latest_change_gossip_key,
@@ -52,7 +52,7 @@ impl Cluster {
         {
             self.replicas.report_lost_between(Incarnation(found), start);
         }
-        let observation = Observation {
+        let mut observation = Observation {
             alive: observation.liveness == Liveness::Alive,
             status: member_status(&observation),
             heads: heads.collect(),
@@ -60,6 +60,13 @@ impl Cluster {
         };
         let health = self.transport.health(&observation.replica);
         self.sets.with_replication(now, |replication| {
+            // Membership gossip does not say who has taken the sessions. The digest of a peer does, and ends the member then.
+            if observation.status == Status::Left
+                && replication.node.is_member(&observation.replica)
+                && replication.may_lack_routes_of_site()
+            {
+                observation.status = Status::Stopped;
+            }
             match health {
                 Some(health) => {
                     replication.node.handle_verdict(observation, health == MemberLiveness::Suspect, now)

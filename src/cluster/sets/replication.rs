@@ -156,6 +156,7 @@ impl SetReplication {
         node.hold_earlier_starts(config.gossip.forget_after.saturating_add(OLD_INCARNATION_EXTRA_HOLD_MAX));
         node.leave_forgetting_to_caller();
         node.work_in_turns();
+        node.let_departures_follow(vec![ROUTES_SET, SITE_LOCAL_ROUTES_SET, SESSION_CLAIMS_SET]);
         node.set_link_set(LINK_STATE_SET);
         // `SITE_DIRECTORY_SET` comes last, so that another site has a member's routes and claims before it learns the member's
         // state.
@@ -220,18 +221,10 @@ impl SetReplication {
         self.node.await_settled(set, sequence, now);
     }
 
-    /// Makes publishes wait, at most until `patience`, for news of the routes of this site's members that seem dead.
-    /// One of them may have taken the sessions of a member that left while this node was partitioned.
-    fn hold_publishes_for_site_routes(&mut self, patience: Instant) {
-        let is_dead = |incarnation_id: &&IncarnationId| {
-            self.node.member_state(incarnation_id) == Some(MemberState::Dead)
-                && !self.node.is_far(incarnation_id)
-        };
-        for incarnation_id in self.node.replicas().filter(is_dead) {
-            self.missing_routes
-                .entry(incarnation_id.clone())
-                .or_insert(MissingRoutes { written: [u64::MAX, 0], patience });
-        }
+    /// Returns whether another member of this site may have routes that this node lacks.
+    pub fn may_lack_routes_of_site(&self) -> bool {
+        let mut dead = self.node.members_in(|state| state == MemberState::Dead);
+        dead.any(|it| !self.node.is_far(it)) || !self.node.has_caught_up(ROUTES_SET)
     }
 
     /// Returns whether this node has the routes of `owner` up to `sequence`, and its site-local routes as far as a
@@ -384,15 +377,7 @@ impl SetReplication {
                 let (node, text) = (Some(incarnation_id.name.clone()), text.replace("dead", "unreachable"));
                 effects.news.push(NewClusterEvent { subject: EventSubject::Member, node, text });
                 match to {
-                    Some(MemberState::Left) | None => {
-                        if to.is_some()
-                            && context.roster().last_start(&incarnation_id.name).as_ref()
-                                <= Some(&incarnation_id)
-                        {
-                            self.hold_publishes_for_site_routes(now + context.config.puback_timeout);
-                        }
-                        effects.gone.push(incarnation_id);
-                    }
+                    Some(MemberState::Left) | None => effects.gone.push(incarnation_id),
                     Some(state) => {
                         if state.is_live() {
                             self.unpark_routes(&incarnation_id, context);

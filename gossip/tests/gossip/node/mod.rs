@@ -2,6 +2,7 @@
 
 mod between;
 mod gathering;
+mod leaving;
 mod newcomers;
 mod registers;
 mod script;
