@@ -264,7 +264,7 @@ impl ConvergenceTracker {
                 has_healed |= before.is_some_and(MemberReach::is_unreachable);
                 met.insert(name.clone());
             }
-            if reach.is_unreachable() && before.is_some_and(MemberReach::is_in_contact) {
+            if reach.is_unreachable() && !before.is_some_and(MemberReach::is_unreachable) {
                 // The heal begins its own count, which must not include the partition.
                 self.open.take_if(|it| it.cause != ConvergenceCause::Heal);
             }

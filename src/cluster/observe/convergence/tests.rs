@@ -128,6 +128,15 @@ fn a_partition_ends_the_count_of_a_join_or_a_change() {
 }
 
 #[test]
+fn a_node_that_starts_in_a_partition_counts_from_the_heal() {
+    let mut script = Script::starting();
+    assert_eq!([0, 5].map(|second| script.at(second, Dead, None)), [CatchingUp, Partitioned]);
+    assert_eq!(script.at(25, Reached, Some((0, 900))), CatchingUp);
+    assert_eq!(script.at(27, Reached, None), Converged);
+    assert_eq!(script.recent(), [(Heal, 2, 20)]);
+}
+
+#[test]
 fn a_heal_counts_from_the_first_of_the_members_that_come_back_together() {
     for (second_back, recorded) in [(24, (Heal, 4, 10)), (90, (Heal, 0, 80))] {
         let mut script = Script::starting();
