@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use rumormq_machine::sensitive::Sensitive;
-use rumormq_machine::unit::Unit;
+use rumormq_machine::unit::{UNLIMITED, Unit};
 use strum::IntoStaticStr;
 
 use super::Config;
@@ -183,6 +183,9 @@ impl Section {
 fn in_range(value: u64, unit: Unit, range: &RangeInclusive<u64>) -> Result<(), String> {
     match range.contains(&value) {
         true => Ok(()),
+        false if value > *range.end() && *range.end() == UNLIMITED as u64 => {
+            Err(format!("{} is too large: for no limit, write \"unlimited\"", unit.show(value)))
+        }
         false => Err(format!(
             "{} is not between {} and {}",
             unit.show(value),

@@ -332,6 +332,7 @@ fn errors_name_where_the_value_stands_and_what_it_should_be() {
         ("gossip_interval", "1ms", "1ms is not between 20ms and 10s"),
         ("max_packet_size", "1M", "\"1M\" is not a size, such as 65536, 64KiB, 1.5GiB or 10GB"),
         ("max_packet_size", "1GiB", "1GiB is not between 1KiB and 15MiB"),
+        ("max_retained_bytes", "1PiB", "1048576GiB is too large: for no limit, write \"unlimited\""),
         ("max_inflight", "0", "0 is not between 1 and 65535"),
         ("max_inflight", "many", "\"many\" is not a whole number, such as 1000"),
     ];
