@@ -70,6 +70,8 @@ pub enum NodeEvent {
     SharedAgain { holder: IncarnationId, publishes: CountedPublishIds },
     /// The oldest records of a history are deleted for lack of room. Records that are younger than `kept` stay.
     RecordsEvicted { history: String, kept: Duration },
+    /// A reader of a history goes on without the records of this node, which is unreachable or late.
+    ReadWithout { node: String },
     /// A retained message that only a forward has brought is taken back, because the replicated table has not got it.
     RetainedWithdrawn { topic: String },
 }
@@ -79,6 +81,8 @@ pub enum NodeEvent {
 pub struct RetainedEvent {
     pub topic: Box<str>,
     pub stamp: Stamp,
+    /// Whether the message was published on this node.
+    pub is_own: bool,
 }
 
 impl SessionEvent {

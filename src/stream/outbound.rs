@@ -447,6 +447,11 @@ impl ForwardStream {
         (self.pinned_through, self.is_overdue) = (self.pinned_through.max(sequence.min(self.last)), true);
     }
 
+    /// Returns the publishes of the forwards at these positions.
+    pub fn publishes(&self, positions: std::ops::RangeInclusive<u64>) -> CountedPublishIds {
+        self.log.publishes(positions)
+    }
+
     /// Returns the forwards after `position` that non-shared subscriptions on the destination have received or will
     /// receive.
     pub fn forwards_after(&self, position: u64) -> ForwardStreamSnapshot {

@@ -410,7 +410,11 @@ impl RetainedStore {
         source: RetainedSource,
         time: HybridTime,
     ) -> Option<Entry> {
-        event::emit_frequent(|| RetainedEvent { topic: topic.as_str().into(), stamp: entry.stamp() });
+        event::emit_frequent(|| RetainedEvent {
+            topic: topic.as_str().into(),
+            stamp: entry.stamp(),
+            is_own: matches!(source, RetainedSource::Published),
+        });
         let former = self.topics.place(topic);
         let number = match source {
             RetainedSource::Published => {

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use rumormq_gossip::NodeName;
 use rumormq_mqtt::topic::SubscriptionFilter;
+use rumormq_storage::backlog::MessageEvent;
 
 use super::peer::{Destinations, Peer};
 
@@ -67,6 +68,7 @@ impl NewMembersAndGroups {
 
             if let Some(kept) = expected.own.as_ref().map(|own| own.stream().forwards_after(0)) {
                 peer.stream().append(kept);
+                MessageEvent::forwarded(peer.name().as_str(), || peer.stream().publishes(0..=u64::MAX));
                 expected.unrouted.push(peer.clone());
             }
         }

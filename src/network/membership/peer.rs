@@ -27,7 +27,7 @@ use rumormq_machine::wakeups::{AsyncCondvar, earliest, next_busy_tick, next_wait
 use rumormq_mqtt::message::{
     ApplicationMessage, DeliveryTokenOrigin, Message, SharedDeliveryOutcome, is_urgent_number,
 };
-use rumormq_storage::backlog::{BacklogSize, LossReason, MessageRun};
+use rumormq_storage::backlog::{BacklogSize, LossReason, MessageEvent, MessageRun};
 use rumormq_stream::{
     Forward, ForwardBudget, ForwardLimits, ForwardStream, OutgoingForward, OutgoingStreamFrame, Receipt,
     StreamPause, UnroutedForwardFilter, confirm_all,
@@ -271,6 +271,9 @@ impl Peer {
         }
         let reachable = state.is_reachable();
         state.stream.push(publication, message, shares, receipt, now);
+        MessageEvent::forwarded(self.name.as_str(), || {
+            state.stream.publishes(state.stream.last()..=u64::MAX)
+        });
         self.activity.note();
         if !reachable || !self.holds_publishers() {
             state.stream.unblock_last_publisher(done);
@@ -419,6 +422,7 @@ impl Peer {
         if ack.is_pinned {
             state.stream.handle_received_not_durable(ack.sequence, &mut done);
         }
+        MessageEvent::released(self.name.as_str(), || state.stream.publishes(0..=ack.released));
         let acked = state.stream.handle_ack(ack.sequence, ack.released, now, &mut done);
         if acked > 0 {
             (state.progress, state.acknowledged) = (now, now);

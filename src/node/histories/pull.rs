@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
-use rumormq_machine::{clock, spawn_blocking};
+use rumormq_custody::event::NodeEvent;
+use rumormq_machine::{clock, event, spawn_blocking};
 use rumormq_mqtt::topic::TopicFilter;
 use rumormq_storage::history::{
     HistoryAnswerMerge, HistoryConfig, HistoryPosition, HistoryScanAnswer, HistoryScanQuery, RecordSelection,
@@ -225,6 +226,7 @@ impl HistoryPull {
         if matches!(reason, HistoryFetchError::Unanswered(NoResponseReason::Late)) {
             failure.again = clock::now() + HISTORY_NODE_ANSWER_TIMEOUT;
         }
+        event::emit_frequent(|| NodeEvent::ReadWithout { node: node.clone() });
         self.merge.leave_out(&node);
         let reason = match reason {
             HistoryFetchError::Unanswered(reason) => reason.to_string(),

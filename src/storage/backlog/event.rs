@@ -13,6 +13,10 @@ pub enum MessageEvent {
     Named { publish: PublishId, topic: String, crc32: u32 },
     /// A session has taken a message, to send it now or later.
     Added { publish: PublishId, receiver: NamedReceiver, from: MessageWay },
+    /// Messages enter the stream to the node `to`.
+    Forwarded { publishes: CountedPublishIds, to: String },
+    /// The node `to` has let this one delete messages from a stream to it.
+    Released { publishes: CountedPublishIds, to: String },
     /// A backlog drops a message that is not owed any more. The origin 0 stands for this node.
     Obsolete { publish: PublishId, why: Obsolescence },
     /// Messages that were kept for a receiver leave this node.
@@ -83,6 +87,21 @@ impl MessageEvent {
         });
     }
 
+    /// Emits [`MessageEvent::Forwarded`].
+    #[inline(always)]
+    pub fn forwarded(to: &str, publishes: impl FnOnce() -> CountedPublishIds) {
+        event::emit_frequent(|| MessageEvent::Forwarded { publishes: publishes(), to: to.to_owned() });
+    }
+
+    /// Emits [`MessageEvent::Released`], unless there are no messages.
+    #[inline(always)]
+    pub fn released(to: &str, publishes: impl FnOnce() -> CountedPublishIds) {
+        event::emit_all_frequent(|| {
+            let publishes = publishes();
+            (publishes.count() > 0).then(|| MessageEvent::Released { publishes, to: to.to_owned() })
+        });
+    }
+
     /// Emits [`MessageEvent::Obsolete`], if the message has a publish identifier.
     #[inline(always)]
     pub fn obsolete(why: Obsolescence, publish: impl FnOnce() -> Option<PublishId>) {
@@ -99,6 +118,12 @@ impl Event for MessageEvent {
             }
             MessageEvent::Added { publish, receiver: NamedReceiver { kind, name: receiver }, from } => {
                 tracing::trace!(target: TARGET, kind, %receiver, publish = %one(publish), ?from, "a session takes a message")
+            }
+            MessageEvent::Forwarded { publishes, to } => {
+                tracing::trace!(target: TARGET, to, %publishes, "a stream takes messages")
+            }
+            MessageEvent::Released { publishes, to } => {
+                tracing::trace!(target: TARGET, to, %publishes, "a stream releases messages")
             }
             MessageEvent::Obsolete { publish, why } => {
                 tracing::trace!(target: TARGET, publish = %one(publish), ?why, "a message is obsolete")

@@ -136,7 +136,7 @@ impl Judge<'_> {
                 (history.payload(id), members.iter().all(|it| history.arrivals(message, *it).is_empty()));
             if is_unexcused!(self.tally, Lost, is_missing, {
                 SessionEnded if message.kind == Kind::Task => self.exits.is_left_by_crew(&payload, members)
-                    || members.iter().any(|it| !self.has_clean_session(id, *it)),
+                    || members.iter().any(|it| !self.has_working_member(id, *it)),
                 ReportedByName => self.exits.is_lost_for_group(&payload, group, members),
                 ReportedUnjoined => self.exits.is_lost_unjoined(message),
                 ReportedWithNode => members.iter().any(|it| self.is_destroyed(id, *it)),
@@ -147,17 +147,19 @@ impl Judge<'_> {
         }
     }
 
-    /// Finds the messages that later ones of their publisher have passed on the way to a persistent session. Each has no holder
-    /// any more, or will arrive out of order. After a fault that may have destroyed it, its report may still come.
-    pub(super) fn passed_messages(&mut self, device: DeviceId) {
+    /// Finds the messages for a persistent session that have no holder: no stream has them and the session has not taken them,
+    /// or later ones of their publisher have passed them. After a fault that may have destroyed one, its report may still come.
+    pub(super) fn messages_without_holder(&mut self, device: DeviceId) {
         let (history, mut passed) = (self.history, BTreeSet::new());
         for (id, message) in history.messages.iter().enumerate().rev() {
             let &[(sent, on)] = &message.sent[..] else { continue };
             let line = (on, message.kind, message.qos);
             if !history.arrivals(message, device).is_empty() {
                 passed.insert(line);
-            } else if passed.contains(&line)
-                && history.is_awaited_in_order(message, device)
+            } else if history.is_awaited_in_order(message, device)
+                && (passed.contains(&line)
+                    || history.takings(id, device).is_empty()
+                        && history.released(&history.payload(id)).is_some())
                 && !self.excuses.may_come_late(device, sent)
                 && self.is_lost(id, device)
             {
@@ -173,10 +175,11 @@ impl Judge<'_> {
         is_unexcused!(self.tally, Lost, history.arrivals(message, device).is_empty(), {
             // A record does not wait in a backlog for its reader.
             ReportedByName if !is_reader => self.exits.is_lost_for(&history.payload(id), device),
-            SessionEnded if history.devices[device] == Habit::Transient => !self.has_clean_session(id, device),
+            SessionEnded if history.devices[device] == Habit::Transient => self.has_ended_with_session(id, device),
             ReportedUnjoined if !is_reader => self.exits.is_lost_unjoined(message),
             ReportedWithNode => self.is_destroyed(id, device),
             AllStateLost => self.excuses.is_all_lost_after(self.subscribed_before(message, device)),
+            Imported => self.is_for_unknown_import(id, device),
             Expired if message.expiry_secs.is_some() => self.has_expired(id),
             Replaced if self.latest_only_topic(message, device).is_some() => self.is_replaced(id, device),
             Evicted if is_reader && history.room == Room::Tight => self.is_evicted(id, device),
@@ -348,17 +351,63 @@ impl Judge<'_> {
             || !history.imports.is_empty() && self.excuses.is_reported_session(device, &(last..sent + 1))
     }
 
-    /// Returns whether a message was for a session that ends with its connection, and has not ended with that. The
-    /// messages of a group are not the session's own, so they outlive a worker that restarts.
-    fn has_clean_session(&self, id: MessageId, device: DeviceId) -> bool {
+    /// Returns whether a session that was gone has been imported, and a fault has kept its subscriptions from a message's origin.
+    fn is_for_unknown_import(&self, id: MessageId, device: DeviceId) -> bool {
+        let (history, (sent, on)) = (self.history, self.history.messages[id].sent[0]);
+        history.imports_of(device).any(|(at, node)| {
+            (at..=self.excuses.known_at(at, (history.connections[on].node, node))).contains(&sent)
+                && history.has_lost_holder(device, 0..at)
+                && history.takings(id, device).is_empty()
+        })
+    }
+
+    /// Returns whether a message has ended with a clean session that had taken it, or has found no such session.
+    fn has_ended_with_session(&self, id: MessageId, device: DeviceId) -> bool {
+        let (history, message, payload) =
+            (self.history, &self.history.messages[id], self.history.payload(id));
+        if let Some(taken) = history.takings(id, device).last() {
+            let own = history.connections.iter().enumerate().filter(|(_, it)| it.device == device);
+            return own.filter(|(_, it)| it.node == taken.node && it.asked <= taken.at).any(
+                |(on, connection)| {
+                    let is_later = |other: MessageId| {
+                        let it = &history.messages[other];
+                        (it.from, it.kind, it.qos) == (message.from, message.kind, message.qos)
+                            && history.takings(other, device).first().is_some_and(|it| it.at > taken.at)
+                    };
+                    (taken.at..Millis::MAX).contains(&history.closed_on_node(connection))
+                        && !history.arrivals_on[on].iter().any(|(_, other)| is_later(*other))
+                },
+            );
+        }
+        let sent = (message.sent[0].0, history.connections[message.sent[0].1].node);
+        let (published, origin) = match message.kind {
+            Kind::Delayed(..) => match history.publishes_of(&payload).first() {
+                Some(published) => *published,
+                None => return true,
+            },
+            _ => sent,
+        };
+        let gone =
+            history.released(&payload).map_or(Millis::MAX, |at| at.max(message.acknowledged.unwrap_or(0)));
+        !history.connections_of(device).any(|(_, connection)| {
+            let closed = history.closed_on_node(connection);
+            let is_forwarded =
+                history.forwards(&payload).any(|it| it.to == name_of(connection.node).as_str());
+            let known =
+                |at| if is_forwarded { at } else { self.excuses.known_at(at, (origin, connection.node)) };
+            connection.subscribed.is_some_and(|at| known(at) < published)
+                && (closed == Millis::MAX || gone < closed)
+        })
+    }
+
+    /// Returns whether a task has found this member of its group, whose session ends with its connection. The task is not the
+    /// session's own, so it outlives a member that restarts.
+    fn has_working_member(&self, id: MessageId, device: DeviceId) -> bool {
         let message = &self.history.messages[id];
         let (sent, origin) = (message.sent[0].0, self.history.connections[message.sent[0].1].node);
         self.history.connections_of(device).filter(|(_, it)| it.asked <= sent).any(|(_, connection)| {
-            let lasts = connection.ended.is_none_or(|(ended, end)| match message.kind {
-                _ if ended <= sent => false,
-                Kind::Task => end != End::Lost && message.acknowledged < Some(ended),
-                Kind::Delayed(..) => false,
-                _ => self.excuses.had_chance(id, device, ended),
+            let lasts = connection.ended.is_none_or(|(ended, end)| {
+                ended > sent && end != End::Lost && message.acknowledged < Some(ended)
             });
             // A client does not know that its session is over if it is too busy to read, or its machine is gone for good.
             let is_over = |it: &Incident| {

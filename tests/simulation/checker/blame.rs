@@ -33,7 +33,7 @@ pub fn part(history: &History, finding: &Finding) -> &'static str {
         (Condemned, _) => "the queues of jobs",
         (Leaked, _) => "the access rules and local topics",
         (Stalled | Unanswered, _) => "the answers to clients",
-        (SessionGone | Subscription | Disconnected | NoCopy, _) => CUSTODY,
+        (SessionGone | Subscription | Disconnected | NoCopy | NoVerdict, _) => CUSTODY,
         (SecondWill | FalseWill | MissingWill | CutShort, _) => "the wills",
         (StampFell, _) if has_withdrawn_value(history, finding) => {
             "the retained messages that forwards bring early"

@@ -196,7 +196,13 @@ fn the_checker_notices_a_record_that_is_lost_or_out_of_order() {
                 had_replica: true,
                 is_relay: false,
             };
-            broken(&History { incidents: vec![incident], ..history.clone() })
+            let mut history = History { incidents: vec![incident], ..history.clone() };
+            assert_eq!(broken(&history), [Broken::Reordered], "a fault alone is no excuse");
+            history
+                .journal
+                .read_without
+                .insert((1, String::new()), Vec::from_iter((sent..last).step_by(100)));
+            broken(&history)
         };
         assert_eq!(during(Fault::Kill, recorder), []);
         assert_eq!(during(Fault::Cut, 1), []);

@@ -54,8 +54,21 @@ impl History {
         self.changes_on(connection).iter().any(|it| it.event == SessionChange::ClosingForWill)
     }
 
+    /// Returns why a connection's node has closed it, if it has done so before the device.
+    pub(super) fn close_reason(&self, connection: &Connection) -> Option<&'static str> {
+        self.changes_on(connection).iter().find_map(|it| match it.event {
+            SessionChange::Closed { reason } => Some(reason),
+            _ => None,
+        })
+    }
+
+    /// Returns the times and the nodes at which a device's session was imported.
+    pub(super) fn imports_of(&self, device: DeviceId) -> impl Iterator<Item = (Millis, HostId)> {
+        self.changes_of(device).filter(|it| it.event == SessionChange::Imported).map(|it| (it.at, it.node))
+    }
+
     /// Returns whether a fault has kept two nodes apart at this time, or so shortly before it that they cannot know better.
-    fn were_parted(&self, one: HostId, other: HostId, at: Millis) -> bool {
+    pub(super) fn were_parted(&self, one: HostId, other: HostId, at: Millis) -> bool {
         self.faults_in(at..at + 1).any(|it| self.parts(it, one, other))
     }
 
@@ -71,7 +84,7 @@ impl History {
     }
 
     /// Returns the publishes of the message with this payload, each with its time and its node.
-    fn publishes_of(&self, payload: &str) -> Vec<(Millis, HostId)> {
+    pub(super) fn publishes_of(&self, payload: &str) -> Vec<(Millis, HostId)> {
         self.journal
             .names_of(payload)
             .iter()
@@ -114,8 +127,8 @@ impl History {
 
     /// Returns whether a node has imported a device's session while a fault kept it from the node of this connection.
     pub(super) fn is_imported_unaware(&self, connection: &Connection) -> bool {
-        let mut imports = self.changes_of(connection.device).filter(|it| it.event == SessionChange::Imported);
-        imports.any(|it| it.at >= connection.asked && self.were_parted(it.node, connection.node, it.at))
+        let mut imports = self.imports_of(connection.device);
+        imports.any(|(at, node)| at >= connection.asked && self.were_parted(node, connection.node, at))
     }
 
     /// Returns whether a node has read a device's session from an old disk in this time, and could not be told better.
@@ -204,7 +217,7 @@ impl History {
 const CLOCKS_APART: Millis = 25;
 
 /// Returns whether a node has a session from this change on.
-fn takes_session(change: &SessionChange) -> bool {
+pub(super) fn takes_session(change: &SessionChange) -> bool {
     use SessionChange::*;
     matches!(change, Opened { .. } | Arrived { .. } | Restored | Revived { .. } | Imported)
 }
@@ -235,6 +248,20 @@ impl Excuses<'_> {
             forks.extend(end.map(|end| history.troubled_since(change.at)..end + 2 * history.notice));
         }
         forks
+    }
+
+    /// Returns whether a device's session has moved, or outlived a crash, just after a heal that has followed this time.
+    pub(super) fn has_changed_node_after_heal(&self, device: DeviceId, since: Millis) -> bool {
+        use SessionChange::*;
+        let history = self.history;
+        let mut changes = history
+            .changes_of(device)
+            .filter(|it| matches!(it.event, Arrived { .. } | Restored | Revived { .. }));
+        changes.any(|change| {
+            let mut partitions =
+                history.incidents.iter().filter(|it| is_apart(it) && history.lasting(it).contains(&since));
+            partitions.any(|it| (it.time.end..history.lasting(it).end + history.notice).contains(&change.at))
+        })
     }
 
     /// Returns the end of the partition or outage that has kept a node from a device's session and from its replica at this time.

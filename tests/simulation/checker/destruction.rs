@@ -97,20 +97,26 @@ impl Excuses<'_> {
         // A dead letter stays on its node for good. An edge's job waits on its node while later ones pass through others.
         let is_overtaken_rightly = message.kind == Kind::Order { is_bad: true }
             || message.kind == Kind::Up && history.devices[device] == Habit::QueueWorker;
-        self.destructions.iter().any(|it| {
-            let mut places = places.iter().filter(|(at, _)| it.changes.contains(at));
-            // Without a replica, the node has only what has waited on it.
-            it.reported.contains(&device)
-                && places.any(|(at, node)| {
-                    it.sessions.contains(&device) || it.may_have_state_of(history, *node, *at)
-                })
-                && (is_overtaken_rightly || !self.had_chance(id, device, history.troubled_since(it.at)))
-        })
+        // A message of a persistent session ends only in a stream, or with a copy of the session.
+        let is_unexplained = history.is_awaited_in_order(message, device)
+            && history.released(&history.payload(id)).is_some()
+            && !history.is_rebuilt(device, history.troubled_since(message.sent[0].0)..Millis::MAX);
+        !is_unexplained
+            && self.destructions.iter().any(|it| {
+                let mut places = places.iter().filter(|(at, _)| it.changes.contains(at));
+                // Without a replica, the node has only what has waited on it.
+                it.reported.contains(&device)
+                    && places.any(|(at, node)| {
+                        it.sessions.contains(&device) || it.may_have_state_of(history, *node, *at)
+                    })
+                    && (is_overtaken_rightly || !self.had_chance(id, device, history.troubled_since(it.at)))
+            })
     }
 
     /// Returns whether the only copy of a device's session may have been destroyed in this time.
     pub fn may_forget(&self, device: DeviceId, time: &Range<Millis>) -> bool {
         self.destructions_in(time).any(|it| it.sessions.contains(&device))
+            && self.history.has_lost_holder(device, 0..time.end)
     }
 
     /// Like [`Excuses::may_forget`], and that loss is reported.

@@ -271,7 +271,8 @@ impl<'a> Excuses<'a> {
         // Its keeper may have been down or out of reach, or may not have heard of its stop.
         let is_lost_in_company = || {
             faults().any(|it| {
-                (starts_empty(it) || it.fault == Fault::Forget) && (it.is_relay || history.has_company(it))
+                (starts_empty(it) || matches!(it.fault, Fault::Forget | Fault::OldDisk))
+                    && (it.is_relay || history.has_company(it))
             })
         };
         match &*loss.reason {

@@ -37,7 +37,7 @@ pub fn life(history: &History, finding: &Finding) -> String {
             publishes.names().any(|it| names.iter().any(|(_, name)| *name == name_of_publish(it)))
         }
         NodeEvent::RetainedWithdrawn { topic } => topic.ends_with(&format!("/{device}")),
-        NodeEvent::RecordsEvicted { .. } => false,
+        NodeEvent::RecordsEvicted { .. } | NodeEvent::ReadWithout { .. } => false,
     };
     lines.extend(
         history
@@ -98,6 +98,12 @@ fn of_message(history: &History, id: MessageId, receiver: DeviceId) -> Vec<Line>
     let named = history.journal.names_of(&payload).iter().map(|(at, (origin, number))| {
         (*at, format!("n{}: the publish is {origin:x}:{number}", history.journal.origins[origin]))
     });
+    let forwards = history.forwards(&payload).flat_map(|it| {
+        let released = it.released.map(|at| (at, format!("{} releases the message", it.to)));
+        [(it.at, format!("n{}: the stream to {} takes the message", it.node, it.to))]
+            .into_iter()
+            .chain(released)
+    });
     let taken = history.takings(id, receiver).into_iter();
     let waits = taken
         .map(|it| (it.at, format!("n{}: {} takes the message, {:?}", it.node, it.event.0.name, it.event.1)))
@@ -119,5 +125,5 @@ fn of_message(history: &History, id: MessageId, receiver: DeviceId) -> Vec<Line>
     let arrivals = arrivals.filter(|(_, device, _)| is_shared || *device == receiver);
     let arrivals =
         arrivals.map(|(at, device, node)| (at, format!("d{device}: GETS the message from n{node}")));
-    sent.chain(acknowledged).chain(named).chain(waits).chain(exits).chain(arrivals).collect()
+    sent.chain(acknowledged).chain(named).chain(forwards).chain(waits).chain(exits).chain(arrivals).collect()
 }

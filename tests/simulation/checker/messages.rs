@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use rumormq::codec::packet::QoS;
-use rumormq_custody::event::SessionChange;
 
 use super::excuses::FULL_LINE;
 use super::reach::{NEW_LINE, is_apart, overlap, starts_empty};
@@ -52,7 +51,7 @@ impl Judge<'_> {
             let is_doubled = message.qos != QoS::AtLeastOnce
                 && is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                     Resent => history.is_published_again(id) && is_resent_after_fault(),
-                    Imported => history.changes_of(device).any(|it| it.event == SessionChange::Imported)
+                    Imported => history.imports_of(device).next().is_some()
                         && excuses.is_imported_again(sent, first, arrivals.get(1).copied().unwrap_or(Millis::MAX)),
                     OlderReplica => excuses.is_on_older_replica(device, first),
                     DestroyedReplica => excuses.may_revert(device, &(first..first + 1)) && is_rebuilt()
@@ -63,12 +62,18 @@ impl Judge<'_> {
                 });
             let before = latest.entry((on, message.kind, message.qos)).or_insert((first, id));
             let (overtaken_at, overtaken) = *before;
+            // The earlier message has come from another copy of the session, or from another process of its origin.
+            let has_detour = || {
+                let since = history.messages[overtaken].sent[0].0;
+                history.is_rebuilt(device, since..overtaken_at + history.notice)
+                    || history.process_end(origin, since..overtaken_at).is_some()
+            };
             let is_reordered = !is_repeated
                 && overtaken != id
                 && is_unexcused!(self.tally, Reordered, first < overtaken_at, {
                     OlderReplica => [first, history.messages[overtaken].sent[0].0].into_iter().any(|at| excuses.is_on_older_replica(device, at)),
-                    DestroyedReplica => is_reverted(),
-                    Damage => excuses.may_damage(&waited),
+                    DestroyedReplica => is_reverted() && has_detour(),
+                    Damage => excuses.may_damage(&waited) && has_detour(),
                     OtherConnection if message.kind == Kind::Up => self.have_crossed_to_different_nodes(overtaken, id),
                 });
             if !is_repeated {
@@ -96,8 +101,8 @@ impl Judge<'_> {
             let (arrivals, sent) = (history.arrivals(message, device), message.sent[0].0);
             let changed = history.option_changes.get(&device).copied().unwrap_or(0);
             if is_unexcused!(self.tally, Subscription, is_subscribed == arrivals.is_empty(), {
-                DestroyedReplica => self.excuses.may_revert(device, &(changed..changed + 1)),
-                Imported => history.imports.iter().any(|at| (changed..sent).contains(at) && self.excuses.is_reported_session(device, &(changed..*at))),
+                DestroyedReplica => history.is_rebuilt(device, changed..sent) && self.excuses.may_revert(device, &(changed..changed + 1)),
+                Imported => history.imports_of(device).any(|(at, _)| (changed..sent).contains(&at) && self.excuses.is_reported_session(device, &(changed..at))),
             }) {
                 self.find_about(id, Broken::Subscription, device, history.message(id, device));
             }
@@ -135,14 +140,20 @@ impl Judge<'_> {
             let (excuses, (sent, on)) = (&self.excuses, message.sent[0]);
             let (origin, waited) = (history.connections[on].node, sent..first + 1);
             let members = || arrivals.iter().map(|(_, on)| history.connections[*on].device);
+            let is_revived = || {
+                history.is_published_again(id)
+                    || members().any(|it| {
+                        history.takings(id, it).len() > 1 || history.is_rebuilt(it, sent..Millis::MAX)
+                    })
+            };
             if is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                 Resent => message.sent.len() > 1 && history.is_published_again(id),
-                Imported => excuses.is_imported_again(sent, first, arrivals.get(1).map_or(Millis::MAX, |it| it.0)),
+                Imported => is_revived() && excuses.is_imported_again(sent, first, arrivals.get(1).map_or(Millis::MAX, |it| it.0)),
                 SharedAgain => history.is_shared_again(id) || history.is_taken_over_alive(origin, sent),
                 OlderReplica => members().any(|it| excuses.is_on_older_replica(it, first)),
-                DestroyedReplica => excuses.may_revert_node(origin, &waited),
-                OldDirectory => excuses.is_in_old_directory(sent, first),
-                Damage => excuses.may_damage(&waited),
+                DestroyedReplica => is_revived() && excuses.may_revert_node(origin, &waited),
+                OldDirectory => is_revived() && excuses.is_in_old_directory(sent, first),
+                Damage => is_revived() && excuses.may_damage(&waited),
             }) {
                 let to = history.connections[arrivals[1].1].device;
                 let text = format!(
@@ -179,9 +190,11 @@ impl Judge<'_> {
             });
             if !is_online
                 && is_unexcused!(self.tally, Outdated, !history.arrivals(message, device).is_empty(), {
-                    HeldInTransit => history.incidents.iter().any(|it| {
-                        let unnoticed = it.time.start..it.time.start + history.notice + NEW_LINE;
-                        is_apart(it) && it.time.end > acknowledged + EXPIRY_ROUNDING && overlap(&unnoticed, &(time.start..acknowledged + history.notice))
+                    HeldInTransit => history.takings(id, device).last().is_some_and(|taken| {
+                        taken.at > acknowledged + EXPIRY_ROUNDING && history.faults_in(time.start..taken.at).any(|it| {
+                            let unnoticed = it.time.start..it.time.start + history.notice + NEW_LINE;
+                            it.fault.suspends() || is_apart(it) && overlap(&unnoticed, &(time.start..acknowledged + history.notice))
+                        })
                     }),
                     NoCommonTime => self.excuses.is_skewed(&time),
                 })

@@ -11,6 +11,7 @@ mod controls;
 mod decisions;
 mod destruction;
 mod excuses;
+mod holders;
 mod life;
 mod liveness;
 mod messages;
@@ -27,6 +28,7 @@ use crate::harness::device::Habit;
 use crate::harness::history::{DeviceId, History, MessageId};
 use balance::Exits;
 use excuses::Excuses;
+pub use holders::HolderWatch;
 pub use reach::NEW_LINE;
 pub use records::CLOCKS_KNOWN;
 pub use tally::WIDTHS_MAX;
@@ -87,12 +89,14 @@ pub enum Broken {
     StampFell,
     /// A node has closed the connection of a clean session because of its will, and acknowledged messages have ended with it.
     CutShort,
+    /// A node has made a second copy of a session, while it took the node with the first one for live.
+    NoVerdict,
 }
 
 impl Broken {
     /// Returns whether this is a known fault that many seeds reach. Only a search that seeks these reports them.
     pub fn is_known(self) -> bool {
-        matches!(self, Broken::CutShort | Broken::StampFell)
+        matches!(self, Broken::CutShort | Broken::StampFell | Broken::NoVerdict)
     }
 }
 
@@ -134,9 +138,12 @@ impl Judge<'_> {
             if habit.keeps_connection() {
                 self.new_sessions(device);
             }
+            if habit.keeps_connection() && habit.lasts() && self.history.seeks_known_faults {
+                self.second_sessions(device);
+            }
             // At the end, the balance finds these.
             if self.history.is_stopped {
-                self.passed_messages(device);
+                self.messages_without_holder(device);
             }
         }
         self.jobs();

@@ -38,7 +38,9 @@ impl Judge<'_> {
                 let arrived = history.arrivals(if is_ahead { later } else { message }, reader)[0];
                 let fetched = sent.max(arrived.saturating_sub(FETCHED + history.notice))..arrived + 1;
                 is_unexcused!(self.tally, Reordered, is_ahead, {
-                    RecorderUnreachable => !is_in_one_place(history, message, later, arrived) && was_unreachable(history, message, reader, &fetched),
+                    RecorderUnreachable => !is_in_one_place(history, message, later, arrived)
+                        && has_read_without_a_node(history, reader, &fetched)
+                        && was_unreachable(history, message, reader, &fetched),
                     NoCommonTime => self.excuses.is_skewed(&(sent..later.sent[0].0 + 1)),
                 })
             };
@@ -118,6 +120,15 @@ fn owners(history: &History, reader: DeviceId) -> Vec<(HostId, Range<Millis>)> {
         own().filter(|it| it.asked > asked).find_map(|it| it.opened).map_or(Millis::MAX, |(at, _)| at)
     };
     own().map(|it| (it.node, it.asked..until(it.asked))).collect()
+}
+
+/// Returns whether a node of the reader has gone on without another node's records in this time.
+fn has_read_without_a_node(history: &History, reader: DeviceId, time: &Range<Millis>) -> bool {
+    let owners = owners(history, reader);
+    history.journal.read_without.iter().any(|((node, _), times)| {
+        let mut owned = owners.iter().filter(|(owner, _)| owner == node);
+        owned.any(|(_, owned)| overlap(owned, time)) && times.iter().any(|at| time.contains(at))
+    })
 }
 
 /// Returns whether, in this time, the reader's node could not reach a node that may have had the record.

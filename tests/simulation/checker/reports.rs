@@ -101,9 +101,10 @@ impl Judge<'_> {
     /// Judges the losses that nodes have announced: each needs a cause, and the operator has to see it.
     pub(super) fn announcements(&mut self) {
         let history = self.history;
+        // The notice of a lost node comes with reports of the backlogs that the node had.
         let causeless = history.journal.reports().filter(|loss| {
             is_unexcused!(self.tally, Announced, !self.excuses.may_announce(loss), {
-                DestroyedReplica => self.may_lack_end_of_copy(loss),
+                DestroyedReplica => history.journal.reports().any(|it| (it.at, it.node) == (loss.at, loss.node) && it.reason == loss.reason && self.may_lack_end_of_copy(it)),
             })
         });
         let mut texts: Vec<_> = causeless.map(Exit::to_string).collect();

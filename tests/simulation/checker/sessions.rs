@@ -70,12 +70,8 @@ impl Judge<'_> {
                     .any(|it| is_apart(it) && history.parts(it, will.node, node))
             })
         };
-        let is_taken_over = || {
-            history
-                .changes_on(connection)
-                .iter()
-                .any(|it| it.event == SessionChange::Closed { reason: "taken_over" })
-        };
+        let reason = history.close_reason(connection);
+        let is_taken_over = || reason == Some("taken_over");
         // A CONNECT that the device has given up counts as the newest when its node gets to it.
         let is_overtaken = || {
             let given_up =
@@ -83,8 +79,8 @@ impl Judge<'_> {
             given_up.rev().take(1).any(|it| excuses.arrives_after(it.node, it.asked, ended))
         };
         is_unexcused!(self.tally, Disconnected, end == End::Lost, {
-            NodeDown => excuses.is_down_for_clients(node, asked, ended),
-            FullDisk => excuses.is_full(node, &(ended..ended + 1)),
+            NodeDown => matches!(reason, None | Some("shutting_down" | "keep_alive_timeout")) && excuses.is_down_for_clients(node, asked, ended),
+            FullDisk => reason.is_some() && excuses.is_full(node, &(ended..ended + 1)),
             WillInPartition => history.is_closed_for_will(connection) && has_will(),
             Imported => is_taken_over() && history.is_imported_unaware(connection),
             LateArrival => is_taken_over() && is_overtaken(),
@@ -101,9 +97,7 @@ impl Judge<'_> {
 
     /// Judges whether the first device has got the right wills.
     pub(super) fn wills(&mut self) {
-        self.judge_wills(Broken::FalseWill, |judge, id, _, times| {
-            judge.is_will_false(&judge.history.connections[id], times)
-        });
+        self.judge_wills(Broken::FalseWill, |judge, id, _, times| judge.is_will_false(id, times));
         self.judge_wills(Broken::MissingWill, |judge, id, qos, times| {
             qos != QoS::AtMostOnce && judge.is_will_missing(id, times)
         });
@@ -125,7 +119,7 @@ impl Judge<'_> {
 
     /// Judges the order in which each process has shown the retained messages of a topic.
     pub(super) fn stamps(&mut self) {
-        for Noted { at, node, event: (RetainedEvent { topic, stamp }, highest) } in
+        for Noted { at, node, event: (RetainedEvent { topic, stamp, .. }, highest) } in
             &self.history.journal.fallen_stamps
         {
             let text = format!("{} n{node} shows {stamp:?} for {topic}, after {highest:?}", Seconds(*at));
@@ -153,17 +147,20 @@ impl Judge<'_> {
                     && it.time.end > it.time.start + TAKEOVER
             })
         };
+        let is_published_again = history.journal.names_of(&format!("offline {id}")).len() > 1;
+        let is_repeated = || is_published_again || history.is_rebuilt(0, time.start..Millis::MAX);
         is_unexcused!(self.tally, SecondWill, times.len() > 1, {
             SecondWill => history.is_will_on_both_sides(id)
-                || history.journal.names_of(&format!("offline {id}")).len() > 1 && (returned.is_some_and(is_isolated) || is_before_crash()),
+                || is_published_again && (returned.is_some_and(is_isolated) || is_before_crash()),
             OlderReplica => excuses.is_on_older_replica(0, first),
-            DestroyedReplica => [0, connection.device].into_iter().any(|it| excuses.may_revert(it, &time)),
-            OldDirectory => excuses.is_in_old_directory(connection.asked, first),
-            Damage => excuses.may_damage(&time),
+            DestroyedReplica => is_repeated() && [0, connection.device].into_iter().any(|it| excuses.may_revert(it, &time)),
+            OldDirectory => is_repeated() && excuses.is_in_old_directory(connection.asked, first),
+            Damage => is_repeated() && excuses.may_damage(&time),
         })
     }
 
-    fn is_will_false(&self, connection: &Connection, times: &[Millis]) -> bool {
+    fn is_will_false(&self, id: ConnectionId, times: &[Millis]) -> bool {
+        let connection = &self.history.connections[id];
         let (history, excuses, &Connection { device, node, asked, .. }) =
             (self.history, &self.excuses, connection);
         let ended = match connection.ended {
@@ -173,12 +170,24 @@ impl Judge<'_> {
         };
         let faults =
             || history.faults_in(ended..ended + history.notice).filter(|_| connection.ended.is_some());
+        // The node that has published the will had not read the DISCONNECT, or has lost that knowledge with its process.
+        let is_unaware = || {
+            let mut wills = history
+                .changes_of(device)
+                .filter(|it| matches!(it.event, SessionChange::WillPublished { .. }));
+            let has_read = history.close_reason(connection) == Some("by_client");
+            wills.any(|it| {
+                it.at >= asked
+                    && times.first().is_some_and(|first| it.at <= *first)
+                    && (it.node != node || !has_read || history.process_end(node, asked..it.at).is_some())
+            })
+        };
         is_unexcused!(self.tally, FalseWill, !times.is_empty(), {
-            WillInPartition => faults().any(|it| history.isolates(it, node)),
-            NodeDown => connection.ended.is_some() && excuses.is_down_for_clients(node, asked, ended + history.notice),
-            DestroyedReplica => [0, device].into_iter().any(|it| excuses.may_revert(it, &(ended..ended + 1))),
-            OldDirectory => excuses.is_in_old_directory(asked, ended),
-            Damage => excuses.may_damage(&(ended..ended + 1)),
+            WillInPartition => is_unaware() && faults().any(|it| history.isolates(it, node)),
+            NodeDown => is_unaware() && connection.ended.is_some() && excuses.is_down_for_clients(node, asked, ended + history.notice),
+            DestroyedReplica => is_unaware() && [0, device].into_iter().any(|it| excuses.may_revert(it, &(ended..ended + 1))),
+            OldDirectory => is_unaware() && excuses.is_in_old_directory(asked, ended),
+            Damage => is_unaware() && excuses.may_damage(&(ended..ended + 1)),
         })
     }
 
@@ -214,6 +223,9 @@ impl Judge<'_> {
             if is_unexcused!(self.tally, LastValue, retained != last, {
                 NoCorrection => qos == QoS::ExactlyOnce || qos == QoS::AtMostOnce && was_offline,
                 ReportedByName => self.exits.is_lost_for(retained, *device),
+                MissedCorrection => self.excuses.has_changed_node_after_heal(*device, announced.asked),
+                DestroyedReplica => history.is_rebuilt(*device, announced.asked..Millis::MAX)
+                    && self.excuses.may_revert(*device, &(announced.asked..announced.asked + history.notice)),
             }) {
                 let text = format!("d{device} has {last:?} for {topic}, and n{node} {retained:?}");
                 self.find(Broken::LastValue, *device, text);
@@ -234,13 +246,17 @@ impl Judge<'_> {
         let reading =
             own.filter_map(|(id, message)| Some((id, message.sent[0].0, message.acknowledged?))).next_back();
         let announced: Range<Millis> = last.asked..last.asked + history.notice;
+        let is_refused = || {
+            history.messages.iter().any(|it| it.kind == Kind::Online(connection) && it.acknowledged.is_none())
+        };
+        let last_retained = history.journal.last_retained.get(&*format!("reading/{device}"));
         for (node, retained) in &history.retained {
             let status = retained.get(&format!("status/{device}"));
             if is_unexcused!(self.tally, Retained, status != Some(&online), {
                 NoCommonTime => self.excuses.is_skewed(&announced),
                 DestroyedReplica => self.excuses.is_destroyed(last.node, last.asked),
                 ReportedUnjoined => self.excuses.is_unjoined(last.node, last.asked),
-                FullDisk => self.excuses.is_full(last.node, &announced),
+                FullDisk => is_refused() && self.excuses.is_full(last.node, &announced),
             }) {
                 let text = format!("n{node} has {status:?} for {}", history.connection(connection));
                 self.find(Broken::Retained, device, text);
@@ -248,7 +264,11 @@ impl Judge<'_> {
             let Some((id, sent, acknowledged)) = reading else { continue };
             let is_late = |older: usize| {
                 let mut attempts = history.messages[older].sent.iter();
-                attempts.any(|(at, on)| self.excuses.arrives_after(history.connections[*on].node, *at, sent))
+                attempts.any(|(at, on)| {
+                    let node = history.connections[*on].node;
+                    last_retained.is_some_and(|last| last.1 == node && last.0 >= sent)
+                        && self.excuses.arrives_after(node, *at, sent)
+                })
             };
             let value =
                 retained.get(&format!("reading/{device}")).and_then(|text| text.parse::<usize>().ok());

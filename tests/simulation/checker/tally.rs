@@ -52,6 +52,7 @@ excuses! {
     WillInPartition: [11, 10], "concepts/sessions", "The will of a connected client may be published";
     SecondWill: [3, 3], "reference/delivery", "A will may be published twice in these cases";
     NoCorrection: [3, 3], "reference/delivery", "if it could repeat a delivery with QoS 2";
+    MissedCorrection: [20, 20], "reference/delivery", "in the seconds after a heal may miss a correction";
     UnspreadReport: [36, 17], "reference/backlogs", "A report that has reached no other node";
 }
 

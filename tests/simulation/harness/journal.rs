@@ -28,6 +28,8 @@ pub struct Journal {
     last_origins: BTreeMap<(HostId, u64), u64>,
     /// The sessions that have taken each publish, and the ways on which it has come.
     pub takings: BTreeMap<Name, Vec<Noted<(NamedReceiver, MessageWay)>>>,
+    /// The copies of each publish that have entered streams.
+    pub forwards: BTreeMap<Name, Vec<Forward>>,
     /// The times at which backlogs have dropped each publish as obsolete.
     pub obsolete: BTreeMap<Name, Vec<Noted<Obsolescence>>>,
     pub exits: Vec<Exit>,
@@ -36,6 +38,12 @@ pub struct Journal {
     /// The changes of the sessions, by client identifier.
     pub sessions: BTreeMap<Box<str>, Vec<Noted<SessionChange>>>,
     pub decisions: Vec<Noted<NodeEvent>>,
+    /// When the readers on each node have gone on without the records of another one, by that node's name.
+    pub read_without: BTreeMap<(HostId, String), Vec<Millis>>,
+    /// When and where each topic was last retained by a publish.
+    pub last_retained: BTreeMap<Box<str>, (Millis, HostId)>,
+    /// Whether a stamp has fallen or a session was revived, since the operator has last looked.
+    pub is_suspect: bool,
     /// The highest stamp that each process has shown for a topic. A process is its machine and the time of its start.
     stamps: BTreeMap<(HostId, Millis, Box<str>), Stamp>,
     /// The retained messages that a process has shown after later ones, with the stamps of these.
@@ -54,6 +62,16 @@ pub struct Noted<E> {
     pub at: Millis,
     pub node: HostId,
     pub event: E,
+}
+
+/// The copy of a message in the stream to a node.
+#[derive(Clone, Debug)]
+pub struct Forward {
+    pub at: Millis,
+    pub node: HostId,
+    pub to: String,
+    /// When the destination has released it, to its origin or to an heir.
+    pub released: Option<Millis>,
 }
 
 /// Messages that have left their place on a node.
@@ -124,6 +142,15 @@ impl Journal {
         self.names_of(payload).iter().any(|(_, name)| self.lost.contains(name))
     }
 
+    /// Returns whether a session has arrived on a node, and its former owner has still to let it go.
+    pub fn has_open_move(&self) -> bool {
+        use SessionChange::{Arrived, Departed};
+        self.sessions.values().any(|changes| {
+            let last = changes.iter().rfind(|it| matches!(it.event, Arrived { .. } | Departed { .. }));
+            last.is_some_and(|it| matches!(it.event, Arrived { .. }))
+        })
+    }
+
     pub fn losses(&self) -> impl Iterator<Item = &Exit> {
         self.exits.iter().filter(|it| it.is_loss())
     }
@@ -161,7 +188,10 @@ impl Journal {
             if matches!(change, SessionChange::Opened { .. }) {
                 self.read_clock((node, started), at, 0);
             }
+            self.is_suspect |= matches!(change, SessionChange::Revived { .. });
             self.sessions.entry(client.clone()).or_default().push(Noted { at, node, event: change.clone() });
+        } else if let Some(NodeEvent::ReadWithout { node: other }) = event.downcast_ref() {
+            self.read_without.entry((node, other.clone())).or_default().push(at);
         } else if let Some(decision) = event.downcast_ref::<NodeEvent>() {
             self.decisions.push(Noted { at, node, event: decision.clone() });
         } else if let Some(shown) = event.downcast_ref::<RetainedEvent>() {
@@ -171,7 +201,9 @@ impl Journal {
                 node,
                 event: (shown.clone(), *highest),
             }));
+            self.is_suspect |= shown.stamp < *highest;
             *highest = shown.stamp.max(*highest);
+            self.last_retained.extend(shown.is_own.then(|| (shown.topic.clone(), (at, node))));
         } else if let Some(PartEvent::Reached { machine, state }) = event.downcast_ref() {
             *self.states.entry((machine, state)).or_default() += 1;
         } else if let Some(PartEvent::ClockMoved(by_us)) = event.downcast_ref() {
@@ -195,6 +227,12 @@ impl Journal {
         }
     }
 
+    /// Returns the name of a publish in an event of this node, where the origin 0 stands for the node itself.
+    fn name_on(&self, node: HostId, publish: PublishId) -> Name {
+        let own = self.last_origins.get(&(node, publish.number)).filter(|_| publish.origin == 0);
+        (own.copied().unwrap_or(publish.origin), publish.number)
+    }
+
     fn record_message(&mut self, Noted { at, node, event }: Noted<&MessageEvent>) {
         let exit = |exit: &str, reason: &str, receiver: &NamedReceiver| Exit {
             at,
@@ -215,10 +253,22 @@ impl Journal {
                 let event = (receiver.clone(), *from);
                 self.takings.entry(name_of_publish(*publish)).or_default().push(Noted { at, node, event })
             }
+            MessageEvent::Forwarded { publishes, to } => {
+                for publish in publishes.names() {
+                    let (name, forward) =
+                        (self.name_on(node, publish), Forward { at, node, to: to.clone(), released: None });
+                    self.forwards.entry(name).or_default().push(forward);
+                }
+            }
+            MessageEvent::Released { publishes, to } => {
+                for publish in publishes.names() {
+                    let copies = self.forwards.get_mut(&self.name_on(node, publish)).into_iter().flatten();
+                    copies.filter(|it| it.to == *to).for_each(|it| _ = it.released.get_or_insert(at));
+                }
+            }
             &MessageEvent::Obsolete { publish, why: event } => {
-                let own = self.last_origins.get(&(node, publish.number)).filter(|_| publish.origin == 0);
-                let origin = own.copied().unwrap_or(publish.origin);
-                self.obsolete.entry((origin, publish.number)).or_default().push(Noted { at, node, event })
+                let name = self.name_on(node, publish);
+                self.obsolete.entry(name).or_default().push(Noted { at, node, event })
             }
             MessageEvent::Removed { publishes, .. } if publishes.count() == 0 => {}
             MessageEvent::Removed { why, receiver, publishes } => {

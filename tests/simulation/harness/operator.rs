@@ -18,6 +18,8 @@ use crate::harness::nodes::Nodes;
 use crate::harness::wiring::{LINKED_WITHIN, Wiring};
 use crate::harness::world::{Contention, Contents, EPOCH_MS, HostId, Line, Millis, Starvation};
 
+/// The longest time until no session moves, before the first fault.
+const MOVES_END_WITHIN: Millis = 60_000;
 /// The most members of a cluster.
 const MEMBERS_MAX: usize = 5;
 /// The longest time that a stop, a start or a drain may take.
@@ -223,6 +225,7 @@ pub struct Operator {
     plant: Arc<Mutex<Plant>>,
     /// The faults that are not over, by their node.
     open: BTreeMap<HostId, OpenFault>,
+    holders: checker::HolderWatch,
     /// The nodes that a rolling restart has still to reach, and the step that has begun it.
     rolling: (Vec<HostId>, u64),
     /// The steps that follow from earlier ones, with their times.
@@ -258,7 +261,19 @@ impl Operator {
         let boxed = plant.lock().history.devices_with(Habit::Boxed);
         let boxes = Boxes::start(&mut nodes, &boxed, plant.clone(), seed);
         let (decisions, open, rolling, later, snapshots) = Default::default();
-        Operator { nodes, boxes, decisions, plant, open, rolling, later, snapshots, last_node: count, wiring }
+        Operator {
+            nodes,
+            boxes,
+            decisions,
+            plant,
+            open,
+            holders: checker::HolderWatch::default(),
+            rolling,
+            later,
+            snapshots,
+            last_node: count,
+            wiring,
+        }
     }
 
     pub fn now(&self) -> Millis {
@@ -283,15 +298,13 @@ impl Operator {
     /// Judges the history so far, if a device or a node has just seen something that needs an excuse.
     fn look_for_breach(&mut self) {
         let (now, Plant { history, is_suspect, .. }) = (self.now(), &mut *self.plant.lock());
-        if !std::mem::take(is_suspect)
-            && !(history.seeks_known_faults && Journal::with(|it| !it.fallen_stamps.is_empty()))
-        {
-            return;
-        }
-        self.open.values().for_each(|open| history.incidents[open.incident].time.end = now);
         Journal::with(|journal| std::mem::swap(journal, &mut history.journal));
-        history.is_stopped = true;
-        history.is_stopped = !checker::findings(history).is_empty();
+        let is_known_fault = std::mem::take(&mut history.journal.is_suspect) && history.seeks_known_faults;
+        if self.holders.poll(history, now) | std::mem::take(is_suspect) | is_known_fault {
+            self.open.values().for_each(|open| history.incidents[open.incident].time.end = now);
+            history.is_stopped = true;
+            history.is_stopped = !checker::findings(history).is_empty();
+        }
         Journal::with(|journal| std::mem::swap(journal, &mut history.journal));
     }
 
@@ -395,10 +408,12 @@ impl Operator {
 
     /// Takes a snapshot of each data directory, and a backup.
     pub fn take_snapshots(&mut self) {
-        self.plant.lock().history.snapshots_taken = self.now();
         if self.nodes.features.contains(&Feature::Decisions) {
+            // An export waits for a moving session on its own thread, and no simulated time passes meanwhile.
+            self.nodes.run_until(MOVES_END_WITHIN, |_| !Journal::with(|journal| journal.has_open_move()));
             self.decisions.export(&mut self.nodes);
         }
+        self.plant.lock().history.snapshots_taken = self.now();
         for node in self.nodes.members() {
             self.snapshots.insert(node, self.nodes.world.disk(node).snapshot());
         }

@@ -9,7 +9,8 @@ use rumormq_machine::clock;
 use rumormq_mqtt::message::PortableMessage;
 use rumormq_network::Peer;
 use rumormq_storage::backlog::{
-    BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MessageRun,
+    BacklogReceiver, BacklogRemovalReason, BacklogSize, CountedPublishIds, LossReason, MessageEvent,
+    MessageRun,
 };
 use rumormq_stream::{ForwardStreamSnapshot, SavedForward, StreamPause, confirm_all};
 use rumormq_wire::custody::HeirMessage;
@@ -87,7 +88,7 @@ impl ForwardStreams {
     /// Reports as possibly lost all own and inherited forwards that are still kept for the node `to`, whose sessions
     /// are lost.
     pub(crate) fn report_kept_as_lost(&self, to: &NodeName) {
-        let own = self.context.peers.find(to).map(|peer| peer.stream().stored().publishes(0..=u64::MAX));
+        let own = self.context.peers.find(to).map(|peer| peer.stream().publishes(0..=u64::MAX));
         let mut kept = own.unwrap_or_default();
         for (_, stream) in self.inherited.lock().iter().filter(|(name, _)| name.to == *to) {
             kept.add(&stream.log.publishes(0..=u64::MAX));
@@ -183,7 +184,10 @@ impl ForwardStreams {
         let streams = inherited
             .iter_mut()
             .filter(|(name, _)| name.to == *to && origins.contains(&origin_id_of(&name.origin)));
-        streams.for_each(|(_, stream)| stream.remove_through(u64::MAX));
+        for (_, stream) in streams {
+            MessageEvent::released(to.as_str(), || stream.log.publishes(0..=u64::MAX));
+            stream.remove_through(u64::MAX);
+        }
         self.context.activity.note_if(|| !origins.is_empty());
     }
 
@@ -228,6 +232,7 @@ impl ForwardStreams {
         released: u64,
     ) {
         if let Some(stream) = self.inherited.lock().get_mut(name) {
+            MessageEvent::released(name.to.as_str(), || stream.log.publishes(0..=released));
             stream.handle_ack(from, accepted, released, clock::now());
         }
     }
