@@ -304,6 +304,13 @@ impl SessionCatchUpPositions {
         self.recent.get(&origin).is_none_or(|recent| recent.complete_from <= self.received_watermark(origin))
     }
 
+    /// Returns the publishes of the messages that [`SessionCatchUpPositions::catch_up`] would return.
+    pub fn overtaken(&self, origin: u64) -> impl Iterator<Item = PublishId> {
+        let (had, recent) = (self.received_watermark(origin), self.recent.get(&origin));
+        let numbers = recent.into_iter().flat_map(|it| &it.messages).map(|(number, _)| *number);
+        numbers.filter(move |number| *number >= had).map(move |number| PublishId { origin, number })
+    }
+
     /// Finishes reading an origin's missed messages. Returns the buffered messages that have overtaken the last reply,
     /// and the stream parts that need no longer be kept for this session.
     pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<FinishedCatchUpRange>) {

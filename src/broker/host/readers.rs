@@ -6,10 +6,11 @@ use rumormq_custody::{
     CatchUpReplyEffect, CatchUpStreamSelection, FinishedCatchUpRange, SessionCatchUpPositions,
     SessionCatchUpRange, StreamToCurrentOwner,
 };
-use rumormq_machine::clock;
+use rumormq_machine::{clock, event};
 use rumormq_mqtt::message::QueuedMessage;
 use rumormq_mqtt::topic::Topic;
 use rumormq_session::MessageSource;
+use rumormq_storage::backlog::{BacklogReceiver, MessageEvent, MessageWay};
 
 use super::ClusterHost;
 use crate::broker::client::{Client, ClientState, with_session_here};
@@ -57,7 +58,7 @@ impl CatchUpHost for ClusterHost {
             let has_all = deliver_missed_messages(&broker.delivery, &client, step, &mut batch).is_some();
             batch.finish(&broker.context.metrics);
             with_session_here(&client, |state| {
-                let ended = has_all.then(|| finish_catch_up_step(state, step)).flatten();
+                let ended = has_all.then(|| finish_catch_up_step(id, state, step)).flatten();
                 state.note_unsaved_private_change();
                 broker.context.page_backlog(&client, state);
                 ended
@@ -68,7 +69,7 @@ impl CatchUpHost for ClusterHost {
 
     fn rejoin(&self, id: &str, origin: u64, gives_up: bool) -> Vec<FinishedCatchUpRange> {
         let rejoin = |state: &mut ClientState| {
-            let not_needed = if gives_up { state.session.catch_up(origin, clock::now()) } else { Vec::new() };
+            let not_needed = if gives_up { catch_up(id, state, origin) } else { Vec::new() };
             state.session.with_positions(|positions| positions.rejoin(origin));
             state.note_unsaved_private_change();
             not_needed
@@ -145,6 +146,7 @@ fn deliver_missed_messages(
 /// Advances a session to the end of a reply whose missed messages it has taken, and decides whether it has caught up.
 /// Returns `None` if the reply is no longer valid for the session.
 fn finish_catch_up_step(
+    id: &str,
     state: &mut ClientState,
     step: &CatchUpReply<'_>,
 ) -> Option<(CatchUpReplyEffect, Vec<FinishedCatchUpRange>)> {
@@ -159,7 +161,21 @@ fn finish_catch_up_step(
         })
     });
     Some(match catches_up.unwrap_or(Some(reply.is_end))? {
-        true => (CatchUpReplyEffect::CaughtUp, state.session.catch_up(origin, clock::now())),
+        true => (CatchUpReplyEffect::CaughtUp, catch_up(id, state, origin)),
         false => (CatchUpReplyEffect::Advanced, Vec::new()),
     })
+}
+
+/// Ends a session's reading in an origin. The session takes the messages that it has skipped meanwhile.
+fn catch_up(id: &str, state: &mut ClientState, origin: u64) -> Vec<FinishedCatchUpRange> {
+    event::emit_all_frequent(|| {
+        let overtaken = state.session.positions().into_iter().flat_map(|it| it.overtaken(origin));
+        let receiver = || BacklogReceiver::Client(id).into();
+        Vec::from_iter(overtaken.map(|publish| MessageEvent::Added {
+            publish,
+            receiver: receiver(),
+            from: MessageWay::Route,
+        }))
+    });
+    state.session.catch_up(origin, clock::now())
 }
