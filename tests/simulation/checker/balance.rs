@@ -374,7 +374,7 @@ impl Judge<'_> {
                         (it.from, it.kind, it.qos) == (message.from, message.kind, message.qos)
                             && history.takings(other, device).first().is_some_and(|it| it.at > taken.at)
                     };
-                    (taken.at..Millis::MAX).contains(&history.closed_on_node(connection))
+                    (taken.at..Millis::MAX).contains(&history.session_end(connection))
                         && !history.arrivals_on[on].iter().any(|(_, other)| is_later(*other))
                 },
             );
@@ -390,7 +390,7 @@ impl Judge<'_> {
         let gone =
             history.released(&payload).map_or(Millis::MAX, |at| at.max(message.acknowledged.unwrap_or(0)));
         !history.connections_of(device).any(|(_, connection)| {
-            let closed = history.closed_on_node(connection);
+            let closed = history.session_end(connection);
             let is_forwarded =
                 history.forwards(&payload).any(|it| it.to == name_of(connection.node).as_str());
             let known =

@@ -54,9 +54,13 @@ impl History {
         self.changes_on(connection).iter().any(|it| it.event == SessionChange::ClosingForWill)
     }
 
-    /// Returns why a connection's node has closed it, if it has done so before the device.
+    /// Returns why a connection's node has closed it, if it has done so just before the device. An earlier close is that of the
+    /// connection which this one has replaced.
     pub(super) fn close_reason(&self, connection: &Connection) -> Option<&'static str> {
-        self.changes_on(connection).iter().find_map(|it| match it.event {
+        let (ended, _) = connection.ended?;
+        let mut recent =
+            self.changes_on(connection).into_iter().filter(|it| it.at + self.notice >= ended).rev();
+        recent.find_map(|it| match it.event {
             SessionChange::Closed { reason } => Some(reason),
             _ => None,
         })

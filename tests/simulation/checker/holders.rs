@@ -68,14 +68,13 @@ impl History {
         ends.map(|it| it.ended.unwrap_or(it.time.start)).filter(|at| time.contains(at)).min()
     }
 
-    /// Returns when the node of a connection has closed it, or its process has ended.
-    pub(super) fn closed_on_node(&self, connection: &Connection) -> Millis {
+    /// Returns when the clean session of a connection has ended on its node, or that node's process.
+    pub(super) fn session_end(&self, connection: &Connection) -> Millis {
         let own = self.changes_of(connection.device).filter(|it| it.node == connection.node);
         let mut open = own
             .skip_while(|it| it.at < connection.asked || !matches!(it.event, SessionChange::Opened { .. }));
         let opened = open.next().map_or(connection.asked, |it| it.at);
-        let closed =
-            open.find(|it| matches!(it.event, SessionChange::Closed { .. } | SessionChange::Opened { .. }));
+        let closed = open.find(|it| matches!(it.event, SessionChange::Ended | SessionChange::Opened { .. }));
         let ended = self.process_end(connection.node, opened..Millis::MAX);
         closed.map(|it| it.at).into_iter().chain(ended).min().unwrap_or(Millis::MAX)
     }

@@ -67,6 +67,28 @@ fn a_node_without_a_disk_that_starts_in_the_past_has_lost_nothing() {
     }
 }
 
+/// The start that has lost its disk has a higher number than the next one.
+#[test]
+#[ignore = "slow"]
+fn a_disk_that_is_lost_after_a_start_in_the_future_accuses_no_older_start() {
+    isolated(|seed| {
+        let script = &mut Script::with_nodes(Nodes::new(seed, true), 3, MINUTE);
+        leave_session(script, 2, "c", "t");
+        // The keeper takes over from the first start, and that record stays.
+        stop(script, 2);
+        script.nodes.world.run(2 * MINUTE);
+        script.nodes.world.set_clock(2, 365 * 24 * 60 * 60_000);
+        script.start(2);
+        script.nodes.world.run(MINUTE / 2);
+        script.nodes.world.kill(2);
+        script.nodes.world.set_clock(2, 0);
+        script.nodes.world.disk(2).restore(Default::default());
+        script.start(2);
+        script.nodes.world.run(MINUTE / 2);
+        assert_eq!(notices(script), [""; 0]);
+    });
+}
+
 #[test]
 #[ignore = "slow"]
 fn messages_of_a_session_from_a_replica_are_only_possibly_lost() {

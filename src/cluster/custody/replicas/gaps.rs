@@ -166,7 +166,14 @@ impl Replicas {
         last_start.iter().for_each(|start| self.gaps.note(start.clone(), IncarnationEvidence::default()));
         // An earlier start has found the disk empty, and has ended before it could judge the start whose disk was lost.
         if let Some(first) = last.unjudged_before {
-            let is_earlier = |start: &IncarnationId| start.name == me.name && start.incarnation < first;
+            // The lost start may have had its clock ahead, so it need not be numbered below the first one on this disk.
+            let here =
+                [Some(first), last.start, Some(config.incarnation_id.incarnation), Some(me.incarnation)];
+            let is_earlier = |start: &IncarnationId| {
+                start.name == me.name
+                    && !here.contains(&Some(start.incarnation))
+                    && !last.starts_here.contains(&start.incarnation)
+            };
             let mut evidence = self.gaps.evidence.lock();
             evidence
                 .iter_mut()
