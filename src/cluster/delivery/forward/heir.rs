@@ -83,6 +83,7 @@ impl ForwardStreams {
         let mut inherited = self.inherited.lock();
         let streams = inherited.iter_mut().filter(|(name, _)| name.to == *to);
         streams.for_each(|(_, stream)| dropped.add(&stream.give_up(u64::MAX)));
+        self.context.activity.note();
     }
 
     /// Reports as possibly lost all own and inherited forwards that are still kept for the node `to`, whose sessions
@@ -234,6 +235,7 @@ impl ForwardStreams {
         if let Some(stream) = self.inherited.lock().get_mut(name) {
             MessageEvent::released(name.to.as_str(), || stream.log.publishes(0..=released));
             stream.handle_ack(from, accepted, released, clock::now());
+            self.context.activity.note_if(|| stream.unsaved() > 0);
         }
     }
 
@@ -307,6 +309,7 @@ impl ForwardStreams {
         let last = stream.log.last_older_than(0, self.context.config.forward.age, now);
         let lost = last.map(|last| stream.give_up(last)).unwrap_or_default();
         drop(inherited);
+        self.context.activity.note_if(|| last.is_some());
         self.context.peers.find(&name.to).inspect(|peer| peer.counters.dropped_age.inc_by(lost.count()));
         self.context.blocks().note_messages_removed(
             BacklogRemovalReason::PossibleLoss(LossReason::Abandoned),
