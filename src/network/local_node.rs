@@ -70,6 +70,9 @@ pub trait LocalNode: Send + Sync + 'static {
     /// Returns whether the node stops, and so wants no new WAN link.
     fn is_stopping(&self) -> bool;
 
+    /// Returns whether the process has just been suspended, so that what it reads may be old.
+    fn is_waking(&self) -> bool;
+
     /// Returns whether a transfer is under way that a change of transport would break off.
     fn has_transfers(&self) -> bool;
 }

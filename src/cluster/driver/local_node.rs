@@ -85,6 +85,10 @@ impl LocalNode for Cluster {
         self.replicas.is_stopping()
     }
 
+    fn is_waking(&self) -> bool {
+        self.context.is_waking()
+    }
+
     fn has_transfers(&self) -> bool {
         self.handovers.has_moves()
     }

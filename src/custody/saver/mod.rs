@@ -25,7 +25,8 @@ pub use deferral::{DeferredChanges, REPLICA_DEFERRAL_MAX};
 pub use disk_queue::{DISK_HANGS_AFTER, DISK_STALLS_AFTER, DiskJob, DiskState, DiskWriteScheduler};
 pub use pending::PendingByBatch;
 pub use replica_window::{
-    BatchChangesForKeeper, KeeperPathState, ReplicaPiece, ReplicaSendWindow, ReplicaSyncState,
+    BatchChangesForKeeper, KEEPER_SILENT_AFTER, KeeperPathState, ReplicaPiece, ReplicaSendWindow,
+    ReplicaSyncState,
 };
 pub use sync_policy::SyncPolicy;
 

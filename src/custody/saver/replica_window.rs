@@ -25,7 +25,7 @@ const RETRANSMIT_DOUBLINGS_MAX: u32 = 4;
 /// The most transfer time that timeouts allow for a group of batches on a low-bandwidth link within the site.
 const REPLICA_TRANSFER_ALLOWANCE_MAX: Duration = Duration::from_secs(8);
 /// A keeper that does not answer for this long counts as silent. Until then, clients' acknowledgements wait for it.
-const KEEPER_SILENT_AFTER: Duration = Duration::from_millis(1500);
+pub const KEEPER_SILENT_AFTER: Duration = Duration::from_millis(1500);
 
 /// The number of round trips added to the timeouts for a keeper's answer. A link repairs packet loss within that time,
 /// so nothing is sent on it again earlier.

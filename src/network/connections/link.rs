@@ -8,6 +8,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use rumormq_custody::saver::KEEPER_SILENT_AFTER;
 use rumormq_machine::{clock, spawn_in};
 use tokio::task::JoinSet;
 
@@ -145,8 +146,8 @@ pub async fn run(
     };
     link.wire.update();
     if let (RemoteEnd::Peer(peer), Ok(()) | Err(LinkError::Io(_))) = (&end, &result)
-        && link.transport == LinkTransport::Tcp
-        && !link.pings.lock().was_recently_silent(clock::now())
+        && has_worked_until_closed(&link, &result)
+        && !local.is_waking()
         && peer.link().is_some_and(|it| it.id == link.id)
     {
         local.context.members.note_link_closed_by_peer(&link.incarnation_id, clock::now());
@@ -156,6 +157,16 @@ pub async fn run(
         super::wan_link::await_replacement_wan_link(&local, wan_link).await;
     }
     result
+}
+
+/// Returns whether a link has worked until its other end closed it. Otherwise that node may have gone on without its keeper.
+fn has_worked_until_closed(link: &Link, result: &Result<(), LinkError>) -> bool {
+    // The end of a stream follows all of its bytes. A reset may come from a machine that has rebooted behind a partition.
+    let is_reset =
+        matches!(result, Err(LinkError::Io(error)) if error.kind() != io::ErrorKind::UnexpectedEof);
+    link.transport == LinkTransport::Tcp
+        && !link.pings.lock().was_recently_silent(clock::now())
+        && (!is_reset || clock::since(link.heard()) < KEEPER_SILENT_AFTER)
 }
 
 /// Tells the cluster when the link's task ends, in whichever way.

@@ -82,6 +82,26 @@ fn a_node_that_is_destroyed_behind_a_partition_is_reported() {
     });
 }
 
+/// The keeper finds a closed link when it resumes, as after a crash.
+#[test]
+#[ignore = "slow"]
+fn a_node_that_is_destroyed_while_its_keeper_is_suspended_is_reported() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, with_queue);
+        script.nodes.world.run(SOON);
+        script.nodes.world.pause(2);
+        script.nodes.world.run(6 * SOON);
+        publish(script, 1, "jobs", 0..5);
+        script.nodes.world.kill(1);
+        script.nodes.world.disk(1).restore(Contents::new());
+        script.nodes.start(1);
+        script.nodes.world.run(2_000);
+        script.nodes.world.resume(2);
+        script.nodes.world.run(6 * SOON);
+        assert_eq!(notices(script), ["n1 isolated"]);
+    });
+}
+
 /// No running node knows the last keeper of the replaced node, so that waits for the absent one.
 #[test]
 #[ignore = "slow"]
