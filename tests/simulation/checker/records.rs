@@ -4,6 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use rumormq_custody::event::SessionChange;
+
 use super::excuses::TAKEOVER;
 use super::reach::overlap;
 use super::tally::is_unexcused;
@@ -125,10 +127,13 @@ fn owners(history: &History, reader: DeviceId) -> Vec<(HostId, Range<Millis>)> {
 /// Returns whether a node of the reader has gone on without another node's records in this time.
 fn has_read_without_a_node(history: &History, reader: DeviceId, time: &Range<Millis>) -> bool {
     let owners = owners(history, reader);
-    history.journal.read_without.iter().any(|((node, _), times)| {
-        let mut owned = owners.iter().filter(|(owner, _)| owner == node);
-        owned.any(|(_, owned)| overlap(owned, time)) && times.iter().any(|at| time.contains(at))
-    })
+    let knows_no_node =
+        history.changes_of(reader).any(|it| it.event == SessionChange::NotSought && time.contains(&it.at));
+    knows_no_node
+        || history.journal.read_without.iter().any(|((node, _), times)| {
+            let mut owned = owners.iter().filter(|(owner, _)| owner == node);
+            owned.any(|(_, owned)| overlap(owned, time)) && times.iter().any(|at| time.contains(at))
+        })
 }
 
 /// Returns whether, in this time, the reader's node could not reach a node that may have had the record.
