@@ -20,8 +20,11 @@ pub(super) struct WaitingDepartures {
     /// See [`Node::let_departures_follow`].
     sets: Vec<SetId>,
     /// The lanes that each pair of a departed member and a teller waits for. Those of any one teller are enough.
-    awaited: BTreeMap<(IncarnationId, IncarnationId), Vec<(SetId, IncarnationId, u64)>>,
+    awaited: BTreeMap<(IncarnationId, IncarnationId), Vec<AwaitedLane>>,
 }
+
+/// A lane, by its set and its owner, with the sequence number up to which it has to arrive.
+type AwaitedLane = (SetId, IncarnationId, u64);
 
 impl Node {
     /// Names the sets in which other nodes take over the elements of a node before it leaves. A departure that a peer tells of
@@ -80,7 +83,7 @@ impl Node {
 
     /// Drops the members whose departures have all their lanes.
     pub(super) fn complete_departures(&mut self, now: Instant) {
-        let has_arrived = |(set, owner, seq): &(SetId, IncarnationId, u64)| {
+        let has_arrived = |(set, owner, seq): &AwaitedLane| {
             !self.members.contains_key(owner) || self.lane(*set, owner).map_or(0, |it| it.head().seq) >= *seq
         };
         let is_due = |((left, _), lanes): &(&(IncarnationId, IncarnationId), &Vec<_>)| {
