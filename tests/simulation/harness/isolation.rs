@@ -19,8 +19,9 @@ use crate::harness::{journal, world};
 /// Set in the process that runs a history, to the history's seed.
 const ISOLATED: &str = "RUMORMQ_ISOLATED";
 
-/// A history fails if its time does not pass for this long, because a task loops without waiting.
-const STANDSTILL_MAX: Duration = Duration::from_secs(30);
+/// A history fails if its time does not pass for this long, because a task loops without waiting. Beside other tests, a
+/// history with a low priority may get next to no processor for half a minute.
+const STANDSTILL_MAX: Duration = Duration::from_secs(180);
 
 /// The number of a node's last events that its panic prints.
 const EVENTS_OF_PANIC: usize = 20;
