@@ -121,6 +121,18 @@ impl History {
         is_taken_back || publishes.windows(2).any(|it| has_ended(it[0].1, it[0].0..it[1].0 + 1))
     }
 
+    /// Returns whether a keeper has given a job of its node to this member, and that node's process had ended before it could
+    /// learn of the delivery at this time.
+    pub(super) fn is_shared_by_keeper(&self, id: MessageId, member: DeviceId, delivered: Millis) -> bool {
+        let Some(&(published, origin)) = self.publishes_of(&self.payload(id)).first() else { return false };
+        let mut takeovers = self.journal.decisions.iter().filter(|it| {
+            matches!(&it.event, NodeEvent::TookOver { of } if host_of(of) == origin) && it.at > published
+        });
+        let taken = self.takings(id, member).pop().map_or(0, |it| it.at);
+        takeovers.any(|it| it.at <= taken)
+            && self.process_end(origin, published..delivered + self.notice).is_some()
+    }
+
     /// Returns whether two nodes have published the will of a connection, and a partition was between them at one of these times.
     pub(super) fn is_will_on_both_sides(&self, id: ConnectionId) -> bool {
         self.publishes_of(&format!("offline {id}")).windows(2).any(|pair| {

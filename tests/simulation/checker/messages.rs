@@ -149,7 +149,9 @@ impl Judge<'_> {
             if is_unexcused!(self.tally, Doubled, arrivals.len() > 1, {
                 Resent => message.sent.len() > 1 && history.is_published_again(id),
                 Imported => is_revived() && excuses.is_imported_again(sent, first, arrivals.get(1).map_or(Millis::MAX, |it| it.0)),
-                SharedAgain => history.is_shared_again(id) || history.is_taken_over_alive(origin, sent),
+                SharedAgain => history.is_shared_again(id)
+                    || history.is_taken_over_alive(origin, sent)
+                    || members().any(|it| history.is_shared_by_keeper(id, it, first)),
                 OlderReplica => members().any(|it| excuses.is_on_older_replica(it, first)),
                 DestroyedReplica => is_revived() && excuses.may_revert_node(origin, &waited),
                 OldDirectory => is_revived() && excuses.is_in_old_directory(sent, first),
