@@ -30,7 +30,7 @@ excuses! {
     ReportedByName: [4, 8], "reference/delivery", "is delivered, or its loss is [reported]";
     ReportedWithNode: [24, 15], "reference/delivery", "No second machine is lost before the new replica is complete.";
     ReportedUnjoined: [4, 4], "reference/delivery", "A new or wiped node reaches a member before clients publish.";
-    SessionEnded: [53, 39], "reference/delivery", "the session is not persistent and its connection ends";
+    SessionEnded: [40, 39], "reference/delivery", "the session is not persistent and its connection ends";
     Expired: [10, 36], "reference/delivery", "The message or its session expires";
     Replaced: [20, 68], "reference/delivery", "a newer message replaces it.";
     Evicted: [69, 69], "reference/histories", "Records are deleted early when";
@@ -52,7 +52,7 @@ excuses! {
     WillInPartition: [11, 10], "concepts/sessions", "The will of a connected client may be published";
     SecondWill: [3, 3], "reference/delivery", "A will may be published twice in these cases";
     NoCorrection: [3, 3], "reference/delivery", "if it could repeat a delivery with QoS 2";
-    MissedCorrection: [20, 20], "reference/delivery", "in the seconds after a heal may miss a correction";
+    MissedCorrection: [9, 9], "reference/delivery", "in the seconds after a heal may miss a correction";
     UnspreadReport: [36, 17], "reference/backlogs", "A report that has reached no other node";
 }
 
