@@ -87,8 +87,9 @@ impl RetainedMessages {
         // A message that expires needs the current time as its timestamp, because its lifetime counts from that.
         let at = match at {
             _ if application.expires_at.is_some() => RetainedWriteOrder::Now,
-            RetainedWriteOrder::Now => {
-                cluster.context.stale_input_since(now).map_or(at, RetainedWriteOrder::Next)
+            // Input that may have waited through a suspension is still no older than its connection.
+            RetainedWriteOrder::Now if let Some(since) = cluster.context.stale_input_since(now) => {
+                RetainedWriteOrder::Next(from.map_or(since, |it| it.lock().connected(it).max(since)))
             }
             at => at,
         };

@@ -234,6 +234,26 @@ fn the_unread_input_of_a_suspended_site_does_not_replace_newer_values() {
 
 #[test]
 #[ignore = "slow"]
+fn a_new_client_of_a_node_that_has_just_woken_replaces_older_values() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 2, |_| {});
+        let (display, sensor) = (script.subscriber(2, "display", "t"), script.client(2, "sensor"));
+        script.nodes.world.pause(1);
+        cut(script);
+        script.publish(&sensor, "t", "older", true);
+        script.nodes.world.run(9_000);
+        script.nodes.world.resume(1);
+        // The node first waits for its peer's claims.
+        script.nodes.world.run(5_000);
+        let new = script.client(1, "new");
+        script.publish(&new, "t", "newer", true);
+        heal(script);
+        assert_eq!(script.payloads(&display).pop().as_deref(), Some("newer"));
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_heal_corrects_100_000_topics_and_disconnects_no_client() {
     const TOPICS: usize = 100_000;
     isolated(|seed| {
