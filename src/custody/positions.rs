@@ -306,17 +306,20 @@ impl SessionCatchUpPositions {
 
     /// Returns the publishes of the messages that [`SessionCatchUpPositions::catch_up`] would return.
     pub fn overtaken(&self, origin: u64) -> impl Iterator<Item = PublishId> {
+        self.beyond_last_reply(origin).map(move |&(number, _)| PublishId { origin, number })
+    }
+
+    /// Returns the buffered messages of an origin that no reply has had, with their numbers.
+    fn beyond_last_reply(&self, origin: u64) -> impl Iterator<Item = &(u64, QueuedMessage)> {
         let (had, recent) = (self.received_watermark(origin), self.recent.get(&origin));
-        let numbers = recent.into_iter().flat_map(|it| &it.messages).map(|(number, _)| *number);
-        numbers.filter(move |number| *number >= had).map(move |number| PublishId { origin, number })
+        recent.into_iter().flat_map(|it| &it.messages).filter(move |(number, _)| *number >= had)
     }
 
     /// Finishes reading an origin's missed messages. Returns the buffered messages that have overtaken the last reply,
     /// and the stream parts that need no longer be kept for this session.
     pub fn catch_up(&mut self, origin: u64) -> (Vec<QueuedMessage>, Vec<FinishedCatchUpRange>) {
-        let (had, recent) =
-            (self.received_watermark(origin), self.recent.remove(&origin).unwrap_or_default());
-        let overtaken = recent.messages.into_iter().filter(|(number, _)| *number >= had);
+        let overtaken = self.beyond_last_reply(origin).map(|(_, message)| message.clone()).collect();
+        self.recent.remove(&origin);
         let read = self.parts.iter_mut().filter_map(|part| {
             part.after.remove(&origin).map(|_| FinishedCatchUpRange {
                 former: part.former.clone(),
@@ -326,7 +329,7 @@ impl SessionCatchUpPositions {
         });
         let not_needed = read.collect();
         self.parts.retain(|part| !part.after.is_empty());
-        (overtaken.map(|(_, message)| message).collect(), not_needed)
+        (overtaken, not_needed)
     }
 
     /// Stops filtering duplicates from an origin, unless the session still has missed messages to read. Call this when

@@ -14,6 +14,7 @@ use smol_str::SmolStr;
 use tokio::sync::oneshot;
 
 use super::OutputSourceConnection;
+
 /// Writes to a connection's socket from any task, without waiting. Only plain TCP supports this. With other transports,
 /// the connection's own task writes.
 pub trait DirectSocketWrite: Send + Sync {
