@@ -48,7 +48,7 @@ pub enum Room {
     /// The defaults. All that devices publish stays in memory.
     #[default]
     Default,
-    /// They are never used up, but a few messages already make a run.
+    /// A few messages already make a run. Only nodes without a disk use them up.
     Small,
     /// They are used up again and again.
     Tight,
@@ -365,7 +365,7 @@ fn settle(operator: &mut Operator, plant: &Arc<Mutex<Plant>>) -> History {
             .sum::<usize>()
     };
     let (began, notice) = (operator.now(), plant.lock().history.notice);
-    let (mut moved, mut fewest_findings) = (began, usize::MAX);
+    let (mut moved, mut fewest_findings, mut has_diverged) = (began, usize::MAX, false);
     loop {
         let before = events();
         // Inspections take time, so they become rarer while nothing moves.
@@ -383,7 +383,10 @@ fn settle(operator: &mut Operator, plant: &Arc<Mutex<Plant>>) -> History {
         if findings < fewest_findings {
             (moved, fewest_findings) = (operator.now(), findings);
         }
-        if findings == 0 || is_over || operator.now() > moved + STUCK {
+        // One inspection can meet a change on its way, so tables have to differ twice in a row.
+        let is_diverged = !history.end.diverged.is_empty();
+        let needs_second_look = !std::mem::replace(&mut has_diverged, is_diverged) && is_diverged;
+        if findings == 0 || !needs_second_look && (is_over || operator.now() > moved + STUCK) {
             return history;
         }
     }
