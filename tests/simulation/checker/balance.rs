@@ -12,10 +12,9 @@ use super::{Broken, Judge};
 use crate::harness::boxes::QUEUE_GROUP;
 use crate::harness::device::{CREW, FLAWED, Habit, ORDERS, ROW_READER, WORKERS};
 use crate::harness::features::{Feature, LATEST_ONLY};
-use crate::harness::history::{Connection, DeviceId, End, History, Incident, Kind, Message, MessageId};
+use crate::harness::history::{Connection, DeviceId, End, History, Kind, Message, MessageId};
 use crate::harness::journal::{Exit, Name};
 use crate::harness::nodes::name_of;
-use crate::harness::operator::Fault;
 use crate::harness::scenario::Room;
 use crate::harness::world::Millis;
 
@@ -136,7 +135,7 @@ impl Judge<'_> {
                 (history.payload(id), members.iter().all(|it| history.arrivals(message, *it).is_empty()));
             if is_unexcused!(self.tally, Lost, is_missing, {
                 SessionEnded if message.kind == Kind::Task => self.exits.is_left_by_crew(&payload, members)
-                    || members.iter().any(|it| !self.has_working_member(id, *it)),
+                    || members.iter().any(|it| self.has_ended_with_session(id, *it) && !self.has_working_member(id, *it)),
                 ReportedByName => self.exits.is_lost_for_group(&payload, group, members),
                 ReportedUnjoined => self.exits.is_lost_unjoined(message),
                 ReportedWithNode => members.iter().any(|it| self.is_destroyed(id, *it)),
@@ -286,7 +285,13 @@ impl Judge<'_> {
             Some(last) => format!("the session has last taken it on n{}", last.node),
             None => "the session has not taken it".to_owned(),
         };
-        self.find_about(id, Broken::Lost, device, format!("{}: {place}{exits}", history.message(id, device)));
+        let doubt = if history.is_stopped { "; STOP=0 shows whether it comes late" } else { "" };
+        self.find_about(
+            id,
+            Broken::Lost,
+            device,
+            format!("{}: {place}{exits}{doubt}", history.message(id, device)),
+        );
     }
 
     /// Returns whether a message may have been destroyed with a node or a session, and that is reported.
@@ -409,15 +414,9 @@ impl Judge<'_> {
             let lasts = connection.ended.is_none_or(|(ended, end)| {
                 ended > sent && end != End::Lost && message.acknowledged < Some(ended)
             });
-            // A client does not know that its session is over if it is too busy to read, or its machine is gone for good.
-            let is_over = |it: &Incident| {
-                let over = if it.fault == Fault::Forget { Some(it.time.end) } else { it.ended };
-                let is_known = !matches!(it.fault, Fault::Kill | Fault::PowerOff | Fault::LoseDisk);
-                let over = over.filter(|_| is_known && it.node == connection.node);
-                over.is_some_and(|at| (connection.asked..=message.sent[0].0).contains(&at))
-            };
+            // A client that is too busy to read does not know that its session is over.
             lasts
-                && !self.history.incidents.iter().any(is_over)
+                && self.history.session_end(connection) > sent
                 && connection
                     .subscribed
                     .is_some_and(|at| self.excuses.known_at(at, (origin, connection.node)) < sent)

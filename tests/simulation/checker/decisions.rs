@@ -81,12 +81,6 @@ impl History {
         self.journal.names_of(&self.payload(id)).len() > 1
     }
 
-    /// Returns whether a publisher has sent a message again, and a node has taken it for new after a later one.
-    pub(super) fn is_published_after(&self, older: MessageId, later: MessageId) -> bool {
-        let last = |id| self.journal.names_of(&self.payload(id)).last().map(|(at, _)| *at);
-        self.messages[older].sent.len() > 1 && self.is_published_again(older) && last(older) > last(later)
-    }
-
     /// Returns the publishes of the message with this payload, each with its time and its node.
     pub(super) fn publishes_of(&self, payload: &str) -> Vec<(Millis, HostId)> {
         self.journal

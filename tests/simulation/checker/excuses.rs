@@ -276,7 +276,10 @@ impl<'a> Excuses<'a> {
             })
         };
         match &*loss.reason {
-            "budget" => history.room == Room::Tight,
+            "budget" => {
+                history.room == Room::Tight
+                    || history.room == Room::Small && history.incidents.iter().any(|it| !it.has_disk)
+            }
             // A queue may take half of the budget.
             "limit" => {
                 history.has(Feature::QueueLimit)

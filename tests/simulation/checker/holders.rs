@@ -11,7 +11,7 @@ use rumormq_gossip::MemberState;
 
 use super::decisions::takes_session;
 use super::{Broken, Judge};
-use crate::harness::history::{Connection, DeviceId, History, MessageId, Seconds};
+use crate::harness::history::{Connection, DeviceId, History, Incident, MessageId, Seconds};
 use crate::harness::journal::Forward;
 use crate::harness::nodes::name_of;
 use crate::harness::world::{HostId, Millis};
@@ -54,6 +54,13 @@ impl History {
     pub(super) fn forwards(&self, payload: &str) -> impl Iterator<Item = &Forward> {
         let names = self.journal.names_of(payload).iter();
         names.flat_map(|(_, name)| self.journal.forwards.get(name)).flatten()
+    }
+
+    /// Returns whether a fault's node may have carried a message to the node that has taken it.
+    pub(super) fn is_on_way(&self, incident: &Incident, id: MessageId, taker: HostId) -> bool {
+        let payload = self.payload(id);
+        self.publishes_of(&payload).iter().any(|(_, origin)| self.parts(incident, *origin, taker))
+            || self.forwards(&payload).any(|it| it.to == name_of(incident.node).as_str())
     }
 
     /// Returns since when no stream has had the message with this payload. That is 0 if it has never had a name.
@@ -122,7 +129,7 @@ impl Judge<'_> {
                         let text = format!(
                             "{at} n{node}: d{device} is {event:?}, while n{holder} has it and is {state:?}"
                         );
-                        self.find(Broken::NoVerdict, device, text);
+                        self.find_at(change.at, Broken::NoVerdict, device, text);
                     }
                 }
             }

@@ -57,11 +57,12 @@ pub fn life(history: &History, finding: &Finding) -> String {
         lines.extend(own);
     }
     lines.sort_by_key(|(at, _)| *at);
-    // A stopped run ends with its breach.
+    lines.retain(|(at, _)| finding.at.is_none_or(|end| *at <= end));
     let skipped = lines.len().saturating_sub(LINES_MAX);
+    // The life of a message begins with its cause, unless a breach has stopped the run. That of a session ends with its outcome.
     let shown = lines
         .iter()
-        .skip(if history.is_stopped { skipped } else { 0 })
+        .skip(if history.is_stopped || finding.message.is_none() { skipped } else { 0 })
         .take(LINES_MAX)
         .map(|(at, text)| format!("  {} {text}\n", Seconds(*at)));
     let rest = (skipped > 0).then(|| format!("  {skipped} lines are left out\n"));

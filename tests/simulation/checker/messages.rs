@@ -195,7 +195,7 @@ impl Judge<'_> {
                     HeldInTransit => history.takings(id, device).last().is_some_and(|taken| {
                         taken.at > acknowledged + EXPIRY_ROUNDING && history.faults_in(time.start..taken.at).any(|it| {
                             let unnoticed = it.time.start..it.time.start + history.notice + NEW_LINE;
-                            it.fault.suspends() || is_apart(it) && overlap(&unnoticed, &(time.start..acknowledged + history.notice))
+                            it.fault.suspends() && history.is_on_way(it, id, taken.node) || is_apart(it) && overlap(&unnoticed, &(time.start..acknowledged + history.notice))
                         })
                     }),
                     NoCommonTime => self.excuses.is_skewed(&time),

@@ -26,6 +26,7 @@ use std::fmt::Write;
 
 use crate::harness::device::Habit;
 use crate::harness::history::{DeviceId, History, MessageId};
+use crate::harness::world::Millis;
 use balance::Exits;
 use excuses::Excuses;
 pub use holders::HolderWatch;
@@ -106,7 +107,15 @@ pub struct Finding {
     /// The device that has noticed it.
     pub device: Option<DeviceId>,
     pub message: Option<MessageId>,
+    /// The time of the outcome, if the finding is about one connection.
+    pub at: Option<Millis>,
     pub text: String,
+}
+
+impl Finding {
+    fn new(broken: Broken, device: Option<DeviceId>, text: String) -> Finding {
+        Finding { broken, device, message: None, at: None, text }
+    }
 }
 
 /// Collects the findings of one history.
@@ -120,12 +129,17 @@ struct Judge<'a> {
 
 impl Judge<'_> {
     fn find(&mut self, broken: Broken, device: DeviceId, text: String) {
-        self.findings.push(Finding { broken, device: Some(device), message: None, text });
+        self.findings.push(Finding::new(broken, Some(device), text));
     }
 
     /// Like [`Judge::find`], for a finding about one message.
     fn find_about(&mut self, message: MessageId, broken: Broken, device: DeviceId, text: String) {
-        self.findings.push(Finding { broken, device: Some(device), message: Some(message), text });
+        self.findings.push(Finding { message: Some(message), ..Finding::new(broken, Some(device), text) });
+    }
+
+    /// Like [`Judge::find`], for an outcome at this time.
+    fn find_at(&mut self, at: Millis, broken: Broken, device: DeviceId, text: String) {
+        self.findings.push(Finding { at: Some(at), ..Finding::new(broken, Some(device), text) });
     }
 
     /// Judges the promises whose breach is final.
@@ -178,8 +192,7 @@ impl Judge<'_> {
     /// Judges what the nodes show at the end.
     fn end_state(&mut self) {
         let history = self.history;
-        let mut find =
-            |broken, text| self.findings.push(Finding { broken, device: None, message: None, text });
+        let mut find = |broken, text| self.findings.push(Finding::new(broken, None, text));
         history
             .end
             .apart

@@ -175,6 +175,8 @@ fn hides(history: &History, incident: &Incident, holder: HostId, owner: HostId) 
         Fault::Drain | Fault::Leave if is_direct => {
             incident.node == holder && is_member_after(history, incident)
         }
+        // A reader's own pause counts against no other node.
+        fault if fault.suspends() && incident.node == owner => false,
         fault if fault.ends_process() && is_direct => incident.node == holder,
         _ => history.parts(incident, holder, owner),
     }

@@ -142,11 +142,6 @@ impl Judge<'_> {
             });
             texts.extend(without.map(|(node, _)| format!("n{node} does not show {notice}")));
         }
-        self.findings.extend(texts.into_iter().map(|text| Finding {
-            broken: Broken::Announced,
-            device: None,
-            message: None,
-            text,
-        }));
+        self.findings.extend(texts.into_iter().map(|text| Finding::new(Broken::Announced, None, text)));
     }
 }

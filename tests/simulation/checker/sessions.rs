@@ -31,7 +31,7 @@ impl Judge<'_> {
                     DestroyedReplica => self.excuses.may_forget(device, &(since..opened)),
                 })
             {
-                self.find(Broken::SessionGone, device, history.connection(id));
+                self.find_at(opened, Broken::SessionGone, device, history.connection(id));
             }
             // A session that was present has outlived all faults until then, unless a partition hides their effect.
             let confirmed = since
@@ -45,8 +45,10 @@ impl Judge<'_> {
     pub(super) fn disconnects(&mut self, device: DeviceId) {
         let history = self.history;
         for (id, connection) in history.connections_of(device) {
-            if self.is_disconnected_without_reason(id, connection) {
-                self.find(Broken::Disconnected, device, history.connection(id));
+            if let Some((ended, _)) = connection.ended
+                && self.is_disconnected_without_reason(id, connection)
+            {
+                self.find_at(ended, Broken::Disconnected, device, history.connection(id));
             }
         }
         if history.connections_of(device).last().is_none_or(|(_, last)| last.ended.is_some()) {
@@ -110,9 +112,10 @@ impl Judge<'_> {
         for (id, connection) in all.filter(|(_, it)| !history.devices[it.device].is_guest()) {
             let times = Vec::from_iter(history.wills.iter().filter(|(_, of)| *of == id).map(|(at, _)| *at));
             if is_broken(self, id, history.announcement_qos(connection.device).1, &times) {
+                let at = times.last().copied().or(connection.ended.map(|(at, _)| at + WILL_MAX));
                 let times: Vec<_> = times.iter().map(|at| Seconds(*at).to_string()).collect();
                 let text = format!("{} has wills at [{}]", history.connection(id), times.join(", "));
-                self.find(broken, connection.device, text);
+                self.find_at(at.unwrap_or(Millis::MAX), broken, connection.device, text);
             }
         }
     }
@@ -124,7 +127,7 @@ impl Judge<'_> {
         {
             let text = format!("{} n{node} shows {stamp:?} for {topic}, after {highest:?}", Seconds(*at));
             let device = topic.split_once('/').and_then(|(_, device)| device.parse().ok());
-            self.findings.push(Finding { broken: Broken::StampFell, device, message: None, text });
+            self.findings.push(Finding { at: Some(*at), ..Finding::new(Broken::StampFell, device, text) });
         }
     }
 
@@ -178,7 +181,7 @@ impl Judge<'_> {
             let has_read = history.close_reason(connection) == Some("by_client");
             wills.any(|it| {
                 it.at >= asked
-                    && times.first().is_some_and(|first| it.at <= *first)
+                    && times.first().is_none_or(|first| it.at <= *first)
                     && (it.node != node || !has_read || history.process_end(node, asked..it.at).is_some())
             })
         };
@@ -270,6 +273,14 @@ impl Judge<'_> {
                         && self.excuses.arrives_after(node, *at, sent)
                 })
             };
+            // The last publish on the topic is a repetition, which has followed the later message.
+            let is_resent = |older: usize| {
+                history.messages[older].sent[1..].iter().any(|(at, on)| {
+                    *at >= sent
+                        && last_retained
+                            .is_some_and(|last| last.1 == history.connections[*on].node && last.0 >= *at)
+                })
+            };
             let value =
                 retained.get(&format!("reading/{device}")).and_then(|text| text.parse::<usize>().ok());
             let origins = || history.messages[id].sent.iter().map(|(_, on)| history.connections[*on].node);
@@ -278,7 +289,7 @@ impl Judge<'_> {
                 ReportedWithNode => origins().any(|it| self.excuses.is_destroyed(it, acknowledged))
                     && self.excuses.is_reported_with_node(id, device),
                 LateArrival => value.is_some_and(is_late),
-                Resent => value.is_some_and(|older| history.is_published_after(older, id)),
+                Resent => value.is_some_and(is_resent),
                 AllStateLost => self.excuses.is_all_lost_after(sent),
             }) {
                 let text = format!("n{node} has {value:?} for {}", history.message(id, device));

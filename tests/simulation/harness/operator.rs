@@ -13,6 +13,7 @@ use crate::harness::decisions::{Change, Decisions};
 use crate::harness::device::{Habit, Plant, Stage};
 use crate::harness::features::Feature;
 use crate::harness::history::{Incident, Seconds};
+use crate::harness::isolation::setting;
 use crate::harness::journal::Journal;
 use crate::harness::nodes::Nodes;
 use crate::harness::wiring::{LINKED_WITHIN, Wiring};
@@ -226,6 +227,8 @@ pub struct Operator {
     /// The faults that are not over, by their node.
     open: BTreeMap<HostId, OpenFault>,
     holders: checker::HolderWatch,
+    /// With `STOP=0`, a run goes on after a breach, and so shows what follows from it.
+    stops_at_breach: bool,
     /// The nodes that a rolling restart has still to reach, and the step that has begun it.
     rolling: (Vec<HostId>, u64),
     /// The steps that follow from earlier ones, with their times.
@@ -268,6 +271,7 @@ impl Operator {
             plant,
             open,
             holders: checker::HolderWatch::default(),
+            stops_at_breach: setting("STOP") != Some(0),
             rolling,
             later,
             snapshots,
@@ -297,6 +301,9 @@ impl Operator {
 
     /// Judges the history so far, if a device or a node has just seen something that needs an excuse.
     fn look_for_breach(&mut self) {
+        if !self.stops_at_breach {
+            return;
+        }
         let (now, Plant { history, is_suspect, .. }) = (self.now(), &mut *self.plant.lock());
         Journal::with(|journal| std::mem::swap(journal, &mut history.journal));
         let is_known_fault = std::mem::take(&mut history.journal.is_suspect) && history.seeks_known_faults;
