@@ -285,13 +285,8 @@ impl Judge<'_> {
             Some(last) => format!("the session has last taken it on n{}", last.node),
             None => "the session has not taken it".to_owned(),
         };
-        let doubt = if history.is_stopped { "; STOP=0 shows whether it comes late" } else { "" };
-        self.find_about(
-            id,
-            Broken::Lost,
-            device,
-            format!("{}: {place}{exits}{doubt}", history.message(id, device)),
-        );
+        let broken = if history.is_stopped { Broken::LostOrLate } else { Broken::Lost };
+        self.find_about(id, broken, device, format!("{}: {place}{exits}", history.message(id, device)));
     }
 
     /// Returns whether a message may have been destroyed with a node or a session, and that is reported.

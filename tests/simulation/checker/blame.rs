@@ -24,10 +24,10 @@ pub fn part(history: &History, finding: &Finding) -> &'static str {
     let about = finding.message.zip(finding.device);
     let is_reader = finding.device.is_some_and(|it| matches!(history.devices[it], Habit::Reader(_)));
     match (finding.broken, about) {
-        (Lost | Reordered | Gap, _) if is_reader => HISTORIES,
-        (Lost, Some((id, device))) => last_holder(history, id, device),
+        (Lost | LostOrLate | Reordered | Gap, _) if is_reader => HISTORIES,
+        (Lost | LostOrLate, Some((id, device))) => last_holder(history, id, device),
         (Doubled | Reordered, Some((id, device))) => last_source(history, id, device),
-        (Lost | Doubled | Reordered | Outdated | Accounting, _) => QUEUE,
+        (Lost | LostOrLate | Doubled | Reordered | Outdated | Accounting, _) => QUEUE,
         (Gap, _) => HISTORIES,
         (Announced | FalseAlarm, _) => REPORTS,
         (Condemned, _) => "the queues of jobs",

@@ -277,10 +277,12 @@ impl Excuses<'_> {
     /// Returns the end of the partition or outage that has kept a node from a device's session and from its replica at this time.
     pub(super) fn lacks_session_until(&self, device: DeviceId, node: HostId, at: Millis) -> Option<Millis> {
         let history = self.history;
-        let held = history
-            .changes_of(device)
-            .filter(|it| it.at + CLOCKS_APART < at && takes_session(&it.event))
-            .max_by_key(|it| it.at)?;
+        let earlier = || history.changes_of(device).filter(|it| it.at + CLOCKS_APART < at);
+        let has_ended = |taken: &Noted<SessionChange>| {
+            earlier().any(|it| it.node == taken.node && it.at > taken.at && it.event == SessionChange::Ended)
+        };
+        let held =
+            earlier().filter(|it| takes_session(&it.event)).max_by_key(|it| (!has_ended(it), it.at))?;
         let is_out_of_reach = history.were_parted(held.node, node, at)
             || history.site_of(held.node) != history.site_of(node)
             || history.faults_in(held.at..at).any(|it| it.node == held.node && it.fault.ends_process());

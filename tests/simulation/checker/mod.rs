@@ -40,6 +40,8 @@ use tally::{Tally, is_unexcused};
 pub enum Broken {
     /// An acknowledged message has not arrived at a receiver, and no node has announced that.
     Lost,
+    /// A message has no holder, or later ones have passed it. Only a run that goes on shows whether it still arrives.
+    LostOrLate,
     /// A node has announced a loss without a cause, or does not show it to the operator.
     Announced,
     /// A node has announced the loss of a message that has arrived or was owed to nobody, and could have known that.

@@ -5,6 +5,8 @@ use rumormq::emulation::NetworkProfile;
 use serde::{Deserialize, Serialize};
 use support::random::Random;
 
+use crate::harness::isolation::named_in;
+
 /// A steady, a slow, a moving and a sleeping device.
 pub const LATEST_ONLY: [usize; 4] = [0, 3, 5, 7];
 /// The devices that may not read the topic `secret`: one of each habit.
@@ -106,20 +108,17 @@ impl Feature {
 
     /// Returns the features in a list such as `Sink,Delayed,radio`.
     pub fn parse(list: &str) -> Vec<Feature> {
-        let find = |name: &str| {
-            let mut all = Feature::SHARES.into_iter().map(|it| it.0);
-            let network = NetworkProfile::names().find(|it| *it == name).map(Feature::Network);
-            all.find(|it| format!("{it:?}") == name)
-                .or(network)
-                .unwrap_or_else(|| panic!("{name} is no feature"))
-        };
-        list.split_terminator(',').map(find).collect()
+        let plain = Feature::SHARES.map(|(it, _)| (format!("{it:?}"), it));
+        let networks = NetworkProfile::names().map(|it| (it.to_owned(), Feature::Network(it)));
+        named_in(list, &plain.into_iter().chain(networks).collect(), "feature")
     }
 
     /// Returns the named network among these features.
     pub fn network(features: &[Feature]) -> Option<NetworkProfile> {
         features.iter().find_map(|feature| match feature {
-            Feature::Network(name) => NetworkProfile::named(name),
+            Feature::Network(name) => {
+                Some(NetworkProfile::named(name).unwrap_or_else(|| panic!("{name:?} is no network")))
+            }
             _ => None,
         })
     }

@@ -1,6 +1,7 @@
 //! Runs a history in a process of its own. Tokio and the broker have a few counters for the whole process, so that one
 //! history would change the next.
 
+use std::collections::BTreeMap;
 use std::process::{Command, Output};
 use std::time::Duration;
 use std::{env, fmt};
@@ -100,7 +101,18 @@ pub fn text(output: &Output) -> String {
 
 /// Returns the number in an environment variable.
 pub fn setting(name: &str) -> Option<u64> {
-    env::var(name).ok().map(|text| text.parse().unwrap_or_else(|_| panic!("{name} is no number")))
+    env::var(name)
+        .ok()
+        .map(|text| text.parse().unwrap_or_else(|_| panic!("{name}={text} is no whole number")))
+}
+
+/// Returns the items that a list such as `Stop,Cut` names. Panics if one is not `known`.
+pub fn named_in<T: Copy>(list: &str, known: &BTreeMap<String, T>, kind: &str) -> Vec<T> {
+    let find = |name: &str| match known.get(name.trim()) {
+        Some(item) => *item,
+        None => panic!("{name:?} is no {kind}; these are: {:?}", known.keys()),
+    };
+    list.split_terminator(',').map(find).collect()
 }
 
 /// Begins each line of the log with the simulated time and the node.

@@ -118,8 +118,16 @@ pub enum Fault {
     Rewire,
 }
 
+impl Fault {
+    /// Returns the name of the fault, without its parameter.
+    pub fn name(self) -> String {
+        format!("{self:?}").split('(').next().expect("a name").to_owned()
+    }
+}
+
 /// One action of the operator.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Step {
     pub number: u64,
     /// The time since the step before. A scenario has its own.

@@ -96,7 +96,18 @@ impl fmt::Display for Scenario {
 impl Scenario {
     /// Reads the text of a scenario. The text stays in memory, because the name of a network is a part of it.
     pub fn parse(text: String) -> Scenario {
-        serde_json::from_str(text.leak()).unwrap_or_else(|error| panic!("this is no scenario: {error}"))
+        let text = text.leak().trim_start_matches('\u{feff}');
+        let scenario: Scenario = serde_json::from_str(text)
+            .unwrap_or_else(|error| panic!("this is not the JSON of a scenario: {error}"));
+        assert!(scenario.nodes > 0, "a scenario needs `nodes`");
+        assert!(
+            scenario.absent.iter().all(|it| *it < HABITS.len()),
+            "`absent` names devices below {}",
+            HABITS.len()
+        );
+        let networks = scenario.features.iter().filter_map(|it| Feature::network(&[*it]));
+        assert!(networks.count() <= 1, "a scenario has at most one network");
+        scenario
     }
 
     /// Returns a scenario in which the operator works at random for about this time.

@@ -43,9 +43,10 @@ pub fn explain(scenario: &Scenario, output: &str) {
     }
     let Some(&failure) = failures(output).first() else { return };
     let (limit, mut runs) = (Duration::from_secs(setting("SHRINK").unwrap_or(180)), 0);
-    let mut longest = began.elapsed();
+    let (mut longest, mut is_cut_short) = (began.elapsed(), false);
     let shrunk = shrink(scenario, processors(), |candidates| {
-        let started = (began.elapsed() + longest < limit).then(Instant::now)?;
+        is_cut_short = began.elapsed() + longest >= limit;
+        let started = (!is_cut_short).then(Instant::now)?;
         let outputs = std::thread::scope(|scope| {
             let running = Vec::from_iter(candidates.iter().map(|it| scope.spawn(move || text(&run(it)))));
             Vec::from_iter(running.into_iter().map(|it| it.join().expect("an output")))
@@ -58,8 +59,9 @@ pub fn explain(scenario: &Scenario, output: &str) {
         Some(fail)
     });
     let (steps, seconds) = ([scenario, &shrunk].map(|it| it.steps.len()), began.elapsed().as_secs());
+    let end = if is_cut_short { ", when SHRINK was over" } else { "" };
     println!(
-        "--- SEED={seed} repeats {failure}. {} of {} steps are left after {runs} runs in {seconds} s:",
+        "--- SEED={seed} repeats {failure}. {} of {} steps are left after {runs} runs in {seconds} s{end}:",
         steps[1], steps[0]
     );
     println!("{}\n{}", Scenario { expected_failure: Some(failure.to_owned()), ..shrunk }, for_people(&last));
@@ -109,6 +111,21 @@ fn the_failures_of_a_history_are_its_findings_or_its_panic() {
         "SEED=3: 3 nodes, 9 messages, traffic 00ff\nFINDING Lost: 2\n  message 1\nFINDING Doubled: 1\n";
     assert_eq!((failures(output), traffic(output)), (vec!["Lost", "Doubled"], Some("00ff")));
     assert_eq!(failures("thread '<unnamed>' (80) panicked at src/a.rs:18:68:\nwhy\n"), ["src/a.rs:18:68"]);
+}
+
+#[test]
+fn mistakes_in_a_scenario_are_refused() {
+    let is_read = |text: &'static str| std::panic::catch_unwind(|| Scenario::parse(text.to_owned())).is_ok();
+    assert!(is_read("\u{feff}{\"nodes\": 3,\r\n\"features\": [{\"Network\": \"radio\"}]}"));
+    for text in [
+        r#"{"nodes": 0}"#,
+        r#"{"nodes": 3, "absent": [99]}"#,
+        r#"{"nodes": 3, "features": [{"Network": "raido"}]}"#,
+        r#"{"nodes": 3, "features": [{"Network": "radio"}, {"Network": "wifi"}]}"#,
+        r#"{"nodes": 3, "steps": [[0, {"number": 0, "fault": "Cut", "choice": 0, "lasts": 0, "node": 2}]]}"#,
+    ] {
+        assert!(!is_read(text), "{text}");
+    }
 }
 
 #[test]

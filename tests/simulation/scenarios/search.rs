@@ -11,8 +11,8 @@ use support::random::{self, Random};
 use crate::checker;
 use crate::harness::features::Feature;
 use crate::harness::history::History;
-use crate::harness::isolation::{isolate, run_if_isolated, setting, text, this_test};
-use crate::harness::operator::Step;
+use crate::harness::isolation::{isolate, named_in, run_if_isolated, setting, text, this_test};
+use crate::harness::operator::{Fault, Step};
 use crate::harness::scenario::Scenario;
 use crate::scenarios::saved::explain;
 
@@ -113,6 +113,14 @@ pub fn judged(scenario: &Scenario) -> History {
         history.messages.len()
     );
     history.incidents.iter().for_each(|incident| println!("{incident}"));
+    let is_skipped = |step: &Step| {
+        !matches!(step.fault, Fault::Decide(_)) && history.incidents.iter().all(|it| it.step != step.number)
+    };
+    for step in
+        scenario.steps.iter().filter_map(|(_, step)| step.filter(|it| !history.is_stopped && is_skipped(it)))
+    {
+        println!("skipped step {}: {:?}", step.number, step.fault);
+    }
     let lost: u64 = history.journal.losses().map(|loss| loss.messages).sum();
     if lost > 0 {
         println!("announced as lost: {lost}");
@@ -152,22 +160,30 @@ fn judge_random(mut scenario: Scenario, kind: Seeds) {
     drawn.retain(|it| kind == Seeds::Fresh || !matches!(it, Feature::RealMachines | Feature::Libraries));
     scenario.seeks_known_faults = kind == Seeds::Fresh && setting("KNOWN") != Some(0);
     scenario = scenario.with_features(std::env::var("WITH").map_or(drawn, |list| Feature::parse(&list)));
-    if let Ok(names) = std::env::var("FAULTS") {
-        let is_named =
-            |step: &Step| names.split(',').any(|name| format!("{:?}", step.fault).starts_with(name));
-        let mut named = (0..1_000_000)
-            .map(|number| Step::rare(seed, number, has_sites).on_real_machine(seed))
-            .filter(is_named);
+    if let Some(names) = chosen_faults() {
+        let mut named = (0..)
+            .map(|number| Step::rare(seed, number, has_sites).on_real_machine(seed).fault)
+            .take(1_000_000)
+            .filter(|it| names.contains(&it.name()));
         for step in scenario.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
-            step.fault = named.next().expect("FAULTS names a fault").fault;
+            step.fault = named.next().expect("these FAULTS need sites");
         }
     }
     judge(&scenario);
 }
 
+/// Returns the names of the faults in `FAULTS`.
+fn chosen_faults() -> Option<Vec<String>> {
+    let list = std::env::var("FAULTS").ok().filter(|it| !it.is_empty())?;
+    let drawn = (0..10_000).map(|number| Step::rare(0, number, true).on_real_machine(0).fault);
+    let faults = named_in(&list, &drawn.map(|it| (it.name(), it)).collect(), "fault of a search");
+    Some(faults.into_iter().map(Fault::name).collect())
+}
+
 /// Runs the current test for each seed, on all processors. Prints the histories with findings and their short forms,
 /// and fails if there is any.
 pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) -> Sums {
+    let is_single = seeds.size_hint() == (1, Some(1));
     let (test, seeds, sums) = (this_test(), Mutex::new(seeds), Mutex::new(Sums::default()));
     let failed = Mutex::new(Vec::new());
     let work = || {
@@ -180,7 +196,7 @@ pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) -> Sums {
                 sums.count("failed");
                 failed.lock().push(all.clone());
             }
-            if !output.status.success() || setting("SEED").is_some() {
+            if !output.status.success() || is_single {
                 println!("--- SEED={seed}\n{}", lines.join("\n").trim());
             }
         }
@@ -193,7 +209,8 @@ pub fn run_seeds(seeds: impl Iterator<Item = u64> + Send) -> Sums {
     }
     let sums = sums.into_inner();
     sums.print();
-    assert!(sums.counts.contains_key("seeds") && !sums.counts.contains_key("failed"));
+    let (seeds, failed) = (sums.counts.get("seeds").expect("no seed has run"), sums.counts.get("failed"));
+    assert!(failed.is_none(), "{} of {seeds} seeds have a finding", failed.unwrap_or(&0));
     sums
 }
 
@@ -205,6 +222,8 @@ pub fn processors() -> usize {
 /// Runs the current test with fresh seeds for `SEARCH` seconds (60), or only with `SEED`. `FIRST` is the first seed.
 /// With `SEEDS`, it runs that many, however long they take.
 pub fn run_fresh_seeds() {
+    // A mistake in a list fails here, and not in each seed.
+    let _ = (chosen_faults(), std::env::var("WITH").map(|list| Feature::parse(&list)));
     let end = Instant::now() + Duration::from_secs(setting("SEARCH").unwrap_or(60));
     match setting("SEED") {
         Some(seed) => run_seeds([seed].into_iter()),
