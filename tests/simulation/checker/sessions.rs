@@ -265,21 +265,20 @@ impl Judge<'_> {
                 self.find(Broken::Retained, device, text);
             }
             let Some((id, sent, acknowledged)) = reading else { continue };
+            let is_last_retained_on = |on: ConnectionId, since: Millis| {
+                last_retained.is_some_and(|last| last.1 == history.connections[on].node && last.0 >= since)
+            };
             let is_late = |older: usize| {
-                let mut attempts = history.messages[older].sent.iter();
-                attempts.any(|(at, on)| {
-                    let node = history.connections[*on].node;
-                    last_retained.is_some_and(|last| last.1 == node && last.0 >= sent)
-                        && self.excuses.arrives_after(node, *at, sent)
+                history.messages[older].sent.iter().any(|&(at, on)| {
+                    is_last_retained_on(on, sent)
+                        && self.excuses.arrives_after(history.connections[on].node, at, sent)
                 })
             };
             // The last publish on the topic is a repetition, which has followed the later message.
             let is_resent = |older: usize| {
-                history.messages[older].sent[1..].iter().any(|(at, on)| {
-                    *at >= sent
-                        && last_retained
-                            .is_some_and(|last| last.1 == history.connections[*on].node && last.0 >= *at)
-                })
+                history.messages[older].sent[1..]
+                    .iter()
+                    .any(|&(at, on)| at >= sent && is_last_retained_on(on, at))
             };
             let value =
                 retained.get(&format!("reading/{device}")).and_then(|text| text.parse::<usize>().ok());

@@ -161,9 +161,8 @@ fn judge_random(mut scenario: Scenario, kind: Seeds) {
     scenario.seeks_known_faults = kind == Seeds::Fresh && setting("KNOWN") != Some(0);
     scenario = scenario.with_features(std::env::var("WITH").map_or(drawn, |list| Feature::parse(&list)));
     if let Some(names) = chosen_faults() {
-        let mut named = (0..)
+        let mut named = (0..1_000_000)
             .map(|number| Step::rare(seed, number, has_sites).on_real_machine(seed).fault)
-            .take(1_000_000)
             .filter(|it| names.contains(&it.name()));
         for step in scenario.steps.iter_mut().filter_map(|(_, step)| step.as_mut()) {
             step.fault = named.next().expect("these FAULTS need sites");
