@@ -276,10 +276,7 @@ impl<'a> Excuses<'a> {
             })
         };
         match &*loss.reason {
-            "budget" => {
-                history.room == Room::Tight
-                    || history.room == Room::Small && history.incidents.iter().any(|it| !it.has_disk)
-            }
+            "budget" => history.room == Room::Tight,
             // A queue may take half of the budget.
             "limit" => {
                 history.has(Feature::QueueLimit)
