@@ -180,8 +180,7 @@ impl Keeper {
         if self.watches.entry(replica.id).or_default().outdates.is_some_and(|(judged, _)| judged >= start) {
             return Vec::new();
         }
-        let on_disk = disk.last_batch_of(&replica.head.of);
-        let is_covered = if replica.batch.is_some() { on_disk >= replica.batch } else { disk.is_restored };
+        let (on_disk, is_covered) = (disk.last_batch_of(&replica.head.of), replica.is_covered_by(disk));
         let trim = if is_covered { Some(KeeperStep::Retire) } else { on_disk.map(KeeperStep::SkipUnchanged) };
         let comparison =
             RestartedNodeDiskFacts { last: disk.batches.iter().max().cloned(), start, is_covered };

@@ -136,6 +136,11 @@ impl ReplicaSummary {
         self.head.stage < ReplicaTakeoverStage::Taken
     }
 
+    /// Returns whether the disk of the restarted node has all that the replica has.
+    pub fn is_covered_by(&self, disk: &StateOnDisk) -> bool {
+        if self.batch.is_some() { disk.last_batch_of(&self.head.of) >= self.batch } else { disk.is_restored }
+    }
+
     /// Returns whether the keeper has published wills or taken over state that the replicated node does not know of
     /// yet.
     pub fn has_news(&self) -> bool {

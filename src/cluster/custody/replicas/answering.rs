@@ -97,6 +97,15 @@ impl Replicas {
             self.handle_disk(replica, asker.incarnation, disk, clock::now());
             is_busy |= replica.is_untaken() && !passes_on || replica.has_news();
         }
+        if self.untaken_replicas_of(&asker.name).any(|it| it.head.of != *asker && !it.is_covered_by(disk)) {
+            match passes_on {
+                true => answer
+                    .keepers
+                    .get_or_insert_default()
+                    .extend(self.keeper_with_complete_replica().map(|keeper| keeper.name)),
+                false => is_busy = true,
+            }
+        }
         let mut earlier = self.context.roster().starts_of(&asker.name);
         earlier.retain(|start| start != asker);
         if *asker != self.context.me() {
@@ -200,8 +209,7 @@ impl Replicas {
         // replica.
         let is_busy = !self.context.reaches_all()
             || self.context.roster().is_any_recovering()
-            || self.replicas_of(former).iter().any(ReplicaSummary::is_untaken)
-                && !self.is_handing_over_replicas();
+            || self.untaken_replicas_of(former).next().is_some() && !self.is_handing_over_replicas();
         MessagesNeededAnswer {
             reaches: self.context.reachable().len(),
             holdings: self.build_takeover_answer(former, is_busy).await,
@@ -232,6 +240,15 @@ impl Replicas {
         let mut replicas = self.context.host.replicas();
         replicas.retain(|replica| replica.head.of.name == *name && self.is_responsible_keeper(replica));
         replicas
+    }
+
+    /// Returns the replicas of the node `name` that may hold its only sessions. Those that another keeper has passed on
+    /// count, too: a stopping keeper relies on this node before this node has heard of the stop.
+    fn untaken_replicas_of(&self, name: &NodeName) -> impl Iterator<Item = ReplicaSummary> {
+        let (me, replicas) = (self.context.me(), self.context.host.replicas().into_iter());
+        replicas.filter(move |it| {
+            it.head.of.name == *name && it.head.of != me && !it.head.is_arriving && it.is_untaken()
+        })
     }
 
     /// Returns whether this node is stopping, and leaves the replicas that it holds to its own keeper.
