@@ -129,7 +129,7 @@ fn the_checker_notices_each_broken_promise() {
         assert_eq!(broken(&|it| it.end.copies.extend([(1, 1)])), [Broken::NoCopy]);
         assert_eq!(broken(&|it| it.end.diverged.push(String::new())), [Broken::Diverged]);
         assert_eq!(broken(&|it| it.end.unsettled.push(1)), [Broken::Unsettled]);
-        assert_eq!(broken(&|it| it.end.leaks.push(1)), [Broken::Accounting]);
+        assert_eq!(broken(&|it| it.end.leaks.push("n1".to_owned())), [Broken::Accounting]);
     });
 }
 

@@ -207,11 +207,7 @@ impl Judge<'_> {
         for node in &history.end.unsettled {
             find(Broken::Unsettled, format!("n{node} has two starts of one member"));
         }
-        history
-            .end
-            .leaks
-            .iter()
-            .for_each(|node| find(Broken::Accounting, format!("n{node} counts memory for backlogs")));
+        history.end.leaks.iter().for_each(|text| find(Broken::Accounting, text.clone()));
         for (node, decision, is_in_force) in &history.end.decisions {
             if is_unexcused!(self.tally, Undone, !is_in_force, {
                 DestroyedReplica => self.excuses.is_destroyed(decision.node, decision.at) || self.excuses.is_wiped_before_spread(decision.node, decision.at),

@@ -79,7 +79,7 @@ pub struct EndState {
     /// The nodes that still count two starts of a member at the end.
     pub unsettled: Vec<HostId>,
     /// The nodes that count bytes of backlogs in memory at the end, although nothing waits.
-    pub leaks: Vec<HostId>,
+    pub leaks: Vec<String>,
     /// When each node was asked for its `unseen_losses` at the end, and their number.
     pub shown_losses: BTreeMap<HostId, (Millis, u64)>,
     /// The nodes whose unknown losses each node shows then.

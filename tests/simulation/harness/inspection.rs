@@ -93,8 +93,8 @@ fn lanes(view: &ClusterView) -> BTreeSet<String> {
     lanes.collect()
 }
 
-/// Returns the nodes that count bytes of backlogs in memory, although nothing waits anywhere.
-fn leaks(nodes: &mut Nodes) -> Vec<HostId> {
+/// Describes the nodes that count bytes of backlogs in memory, although nothing waits anywhere.
+fn leaks(nodes: &mut Nodes) -> Vec<String> {
     let views = nodes
         .members()
         .into_iter()
@@ -108,9 +108,12 @@ fn leaks(nodes: &mut Nodes) -> Vec<HostId> {
             .shared
             .with_backlogs(|it| it.parts().map(|(_, pages)| pages.loose_bytes() as u64).sum())
     };
-    Vec::from_iter(
-        views.iter().filter(|(node, view)| is_idle && view.memory.used > gaps(*node)).map(|(node, _)| *node),
-    )
+    let leaking = views.iter().filter(|(node, view)| is_idle && view.memory.used > gaps(*node));
+    Vec::from_iter(leaking.map(|(node, view)| {
+        let peers = nodes.cluster(*node).context.peers();
+        let kept = Vec::from_iter(peers.iter().map(|it| (it.name().as_str(), it.stream().kept_bytes())));
+        format!("n{node} counts {} bytes of backlogs; its own streams keep {kept:?}", view.memory.used)
+    }))
 }
 
 async fn read_retained(node: HostId, plant: Arc<Mutex<Plant>>) {
