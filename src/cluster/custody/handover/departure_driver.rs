@@ -266,6 +266,10 @@ impl SessionSendDriver<'_> {
         // just waited for.
         handovers.readers.register_current_origins();
         self.fence = fence;
+        // Before a merge, an origin may answer without knowing the owner's routes, and go on sending only to this node.
+        if after.is_none() {
+            self.fence.missing.extend(self.fence.received.iter().map(|(origin, _)| *origin));
+        }
         self.fence.received.push((handovers.streams.number(), own));
         SessionSendStepOutcome::Done
     }
