@@ -17,6 +17,8 @@
 //!
 //! | part | belongs to | decides |
 //! |---|---|---|
+//! | [`Verdicts`] | a process | whether another node is alive, dead or unknown |
+//! | [`SessionSearch`] | a claimed session | which nodes its new owner waits for, and whose copy it takes |
 //! | [`SessionCatchUpPositions`] | a session | in which streams it is behind, and which publishes it takes |
 //! | [`MissedMessageReader`] | a node, for each origin | whom it asks for which sessions, and when |
 //! | [`StreamRetentionPins`] | a node | what origins have to keep of their streams to it |
@@ -56,10 +58,12 @@ mod replica;
 mod returning;
 mod rounds;
 pub mod saver;
+mod search;
 mod successors;
 #[cfg(test)]
 mod tests;
 pub mod unsettled;
+mod verdicts;
 mod waking;
 mod wills;
 
@@ -90,7 +94,11 @@ pub use replica::{
 };
 pub use returning::RecoveryStage;
 pub use rounds::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
+pub use search::{
+    SessionOffer, SessionSearch, SessionSearchGoal, SessionSearchStep, SessionSearchTimes, SessionSearchView,
+};
 pub use successors::UnneededRoundsByOrigin;
+pub use verdicts::{SignsOfLife, Verdict, Verdicts};
 pub use waking::{ProcessSuspension, SuspensionDetector, WaitAfterSuspension};
 pub use wills::{HeldWill, WillNews, WillWatch};
 

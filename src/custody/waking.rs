@@ -13,7 +13,7 @@ use super::{ClaimsAnswer, RoundAnswers};
 
 /// The shortest suspension of this process after which a peer may count the node as silent, and continue its sessions
 /// from the replica.
-const PROCESS_SUSPENSION_THRESHOLD: Duration = Duration::from_millis(700);
+pub(super) const PROCESS_SUSPENSION_THRESHOLD: Duration = Duration::from_millis(700);
 /// The longest wait for peers after a suspension. Then the node serves its clients as one side of a partition.
 const PEER_WAIT_AFTER_SUSPENSION_MAX: Duration = Duration::from_secs(5);
 

@@ -1,6 +1,6 @@
-//! Finds and continues the sessions of nodes that do not answer, and reports what is lost with them.
+//! Finds and continues the sessions of dead nodes, and reports what is lost with them.
 
-use rumormq_custody::{DiskStateCompleteness, IncarnationEvidence};
+use rumormq_custody::{DiskStateCompleteness, IncarnationEvidence, Verdict};
 use rumormq_gossip::{IncarnationId, Stamp};
 use rumormq_machine::clock;
 use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
@@ -57,10 +57,11 @@ impl ClusterContext {
         }
     }
 
-    /// Returns the newest replicated session of a client, among the replicas here whose node does not answer. A replica
-    /// is skipped if a keeper that has passed it on to this node still answers.
+    /// Returns the newest replicated session of a client, among the replicas here whose node is dead. A replica that
+    /// keepers have passed on to this node counts only if these are dead, too.
     pub(in crate::cluster) fn session_replica_of_down_node(&self, client: &str) -> Option<ReplicatedSession> {
-        let is_lost = |node: &IncarnationId| !self.answers(node) && *node != self.config.incarnation_id;
+        let is_lost =
+            |node: &IncarnationId| self.verdict(node) == Verdict::Dead && *node != self.config.incarnation_id;
         let replicas = self
             .host
             .replicated(client)

@@ -5,8 +5,8 @@
 
 mod lost_nodes;
 mod members;
-
 mod sending;
+mod verdicts;
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_custody::{NodePhase, ProcessSuspension};
+use rumormq_custody::{NodePhase, ProcessSuspension, Verdicts};
 use rumormq_gossip::{IncarnationId, NodeName};
 use rumormq_machine::clock;
 use rumormq_machine::wakeups::AsyncCondvar;
@@ -67,6 +67,8 @@ pub struct ClusterContext {
     /// The last suspension of this process that was long enough for a client to give up, and whether the session claims
     /// of all peers have arrived after it.
     standstill: Mutex<Option<(ProcessSuspension, bool)>>,
+    /// No other lock is taken under this one.
+    verdicts: Mutex<Verdicts>,
 }
 
 impl ClusterContext {
@@ -78,6 +80,10 @@ impl ClusterContext {
             created: clock::now(),
             reborn_at: Mutex::default(),
             standstill: Mutex::default(),
+            verdicts: Mutex::new(Verdicts::new(
+                verdicts::detection_time(&config, Duration::ZERO),
+                clock::now(),
+            )),
             numbers: AtomicU64::new(1),
             answers: Arc::default(),
             custody_news: AsyncCondvar::default(),
@@ -128,7 +134,7 @@ impl ClusterContext {
             .filter(|answers| Arc::strong_count(answers) <= CONCURRENT_PEER_REQUESTS_MAX)
     }
 
-    /// Returns the longest time for which a connect waits for a silent node. A move takes several round trips.
+    /// Returns the time after which a step of a session's move is tried again. A move takes several round trips.
     pub(crate) fn session_move_timeout(&self) -> Duration {
         self.config.takeover_timeout + 8 * self.round_trip()
     }

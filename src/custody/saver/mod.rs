@@ -39,6 +39,8 @@ pub struct SaveTracker {
     pub replica: Option<ReplicaSendWindow>,
     /// How durable a batch has to be on disk before clients get their acknowledgements.
     pub promise: DiskDurabilityLevel,
+    /// Whether a keeper has had a current replica, and this node has not gone on without it since.
+    relies_on_keeper: bool,
     collected: u64,
     progress: SaveProgress,
 }
@@ -73,6 +75,7 @@ impl SaveTracker {
             disk: has_disk.then(DiskWriteScheduler::default),
             replica: None,
             promise: DiskDurabilityLevel::Written,
+            relies_on_keeper: false,
             collected: 0,
             progress: SaveProgress::default(),
         }
@@ -125,6 +128,19 @@ impl SaveTracker {
         }
     }
 
+    /// Handles whether this process was suspended lately. Call this after each change of the replica's state.
+    ///
+    /// The keeper may take a suspended node for dead, and continue its sessions. So until the node has a current replica
+    /// again, or has run for a while, no batch becomes safe: the keeper would repeat its deliveries.
+    pub fn handle_suspension(&mut self, was_suspended: bool) {
+        self.relies_on_keeper = self.has_current_replica() || self.relies_on_keeper && was_suspended;
+    }
+
+    /// Returns whether clients learn of a change only when a keeper has it.
+    pub fn waits_for_keeper(&self) -> bool {
+        self.relies_on_keeper || self.awaited_replica().is_some()
+    }
+
     /// Returns the next job to start for the disk.
     pub fn poll_disk(&mut self, now: Instant) -> Option<DiskJob> {
         let waits_for_sync = self.waits_for_sync();
@@ -137,7 +153,10 @@ impl SaveTracker {
         let working = self.disk.as_ref().filter(|disk| disk.works());
         let written = before(working.and_then(DiskWriteScheduler::first_unwritten));
         let synced = before(self.disk.as_ref().and_then(DiskWriteScheduler::first_unsynced));
-        let replicated = self.awaited_replica().map_or(self.collected, ReplicaSendWindow::replicated);
+        let replicated = match self.relies_on_keeper && !self.has_current_replica() {
+            true => 0,
+            false => self.awaited_replica().map_or(self.collected, ReplicaSendWindow::replicated),
+        };
         let promised = if self.waits_for_sync() && working.is_some() { synced } else { written };
         let last = self.progress;
         let progress = SaveProgress {
@@ -159,6 +178,10 @@ impl SaveTracker {
     pub fn has_no_working_storage(&self) -> bool {
         self.disk.as_ref().is_some_and(|disk| !disk.works())
             && (self.promise == DiskDurabilityLevel::Synced || self.awaited_replica().is_none())
+    }
+
+    fn has_current_replica(&self) -> bool {
+        self.replica.as_ref().is_some_and(|replica| replica.state() == ReplicaSyncState::Awaited)
     }
 
     fn awaited_replica(&self) -> Option<&ReplicaSendWindow> {

@@ -214,7 +214,15 @@ impl HistoryPull {
         );
         let failure =
             self.failing.entry(node.clone()).or_insert(HistoryPullRetryState { since: asked, again: asked });
-        if is_back_soon || !is_away && clock::since(failure.since) < HISTORY_NODE_ANSWER_TIMEOUT {
+        // This node's own pause counts against no other node.
+        let was_suspended = self.reading.cluster.context.was_suspended();
+        if was_suspended {
+            failure.since = clock::now();
+        }
+        if is_back_soon
+            || was_suspended
+            || !is_away && clock::since(failure.since) < HISTORY_NODE_ANSWER_TIMEOUT
+        {
             self.merge.wait_for(&node);
             return true;
         }

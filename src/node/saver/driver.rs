@@ -191,6 +191,7 @@ impl PersistenceDriver {
         while let Some((job, disk)) = self.saver.poll_disk(now).zip(self.disk.as_mut()) {
             disk.start(job);
         }
+        self.review_wait_for_keeper();
         let progress = self.saver.poll_progress();
         self.release_batch_waiters(progress);
         if let Some((policy, mark)) = &mut self.sync
@@ -479,7 +480,7 @@ impl PersistenceDriver {
                 // The keeper may continue the sessions in its replica, so these are ready for a merge.
                 self.broker.sessions.start_all_merge_logs();
             }
-            self.broker.storage.wait_for_replica(is_awaited);
+            self.review_wait_for_keeper();
             if keeper.is_some_and(ReplicaSyncState::is_complete) {
                 self.cluster.replicas.announce_replica_complete(self.scope);
             }
@@ -490,6 +491,14 @@ impl PersistenceDriver {
         self.cluster
             .replicas
             .set_own_replica_complete(self.saver.replica.as_ref().is_some_and(ReplicaSendWindow::is_whole));
+    }
+
+    fn review_wait_for_keeper(&mut self) {
+        self.saver.handle_suspension(!self.has_ended && self.cluster.context.was_suspended());
+        let (storage, waits) = (&self.broker.storage, self.saver.waits_for_keeper());
+        if storage.gate.waits_for_replica() != waits {
+            storage.wait_for_replica(waits);
+        }
     }
 
     /// Writes the last changes or deletes the state.

@@ -99,7 +99,7 @@ pub enum Broken {
 impl Broken {
     /// Returns whether this is a known fault that many seeds reach. Only a search that seeks these reports them.
     pub fn is_known(self) -> bool {
-        matches!(self, Broken::CutShort | Broken::StampFell | Broken::NoVerdict)
+        matches!(self, Broken::CutShort | Broken::StampFell)
     }
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use rumormq_custody::{SessionOffer, SessionSearchGoal};
 use rumormq_gossip::{IncarnationId, Stamp, Written};
 use rumormq_machine::clock;
 use rumormq_wire::gossip::{ROUTES_SET, SESSION_CLAIMS_SET};
@@ -12,7 +13,7 @@ use rumormq_wire::handover::SessionOfferMessage;
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
-use super::{HANDOVER_INBOX_MESSAGES_MAX, HandoverTask, Handovers, SessionOfferingNode};
+use super::{HANDOVER_INBOX_MESSAGES_MAX, HandoverTask, Handovers};
 use crate::cluster::sets::OwnClaimResult;
 
 /// Sessions that are on their way here, by client identifier. No other lock is taken while this one is held.
@@ -24,18 +25,11 @@ pub struct SessionFetches {
 struct SessionFetchEntry {
     /// The claim with which this node wants the session.
     claim: Stamp,
-    /// The nodes that have said that they have the session.
-    holders: Vec<SessionOfferingNode>,
-    /// The nodes that were asked for the session, in order: the former owner, and its keeper if that owner is silent.
-    asked: Vec<IncarnationId>,
-    /// Whether only the end of the session is awaited, and not the session itself.
-    discards: bool,
-    /// Whether the last node that was asked does not have the session.
-    is_denied: bool,
-    /// Whether the session has arrived from a node that was asked.
-    arrived: bool,
-    /// Notified when this entry has changed.
-    changed: Arc<Notify>,
+    /// The answers that the task has not read yet.
+    answers: Vec<SessionAnswer>,
+    /// Notified for each answer.
+    answered: Arc<Notify>,
+    outcome: SessionFetchOutcome,
     /// The connections that wait for the session. The last one gets it.
     waiters: Vec<u64>,
     finished: watch::Receiver<bool>,
@@ -43,9 +37,30 @@ struct SessionFetchEntry {
 
 impl SessionFetchEntry {
     fn claimed(&self) -> OwnClaimResult {
-        let expects_stale_session = !self.discards && !self.asked.is_empty() && !self.arrived;
-        OwnClaimResult { stamp: self.claim, expects_stale_session }
+        OwnClaimResult { stamp: self.claim, expects_stale_session: self.outcome.expects_stale_session }
     }
+}
+
+/// What another node has said of a session that this node has claimed.
+pub(super) enum SessionAnswer {
+    Offer(SessionOffer),
+    /// This node does not have the session.
+    Denial(IncarnationId),
+}
+
+impl SessionAnswer {
+    pub fn into_offer(self) -> Option<SessionOffer> {
+        if let SessionAnswer::Offer(offer) = self { Some(offer) } else { None }
+    }
+}
+
+/// How a fetch has ended.
+#[derive(Clone, Copy, Default)]
+pub(super) struct SessionFetchOutcome {
+    /// Whether another node had the session and has not handed it over.
+    pub expects_stale_session: bool,
+    /// Whether the client wants a new session, and the former owner has ended the old one.
+    pub has_ended: bool,
 }
 
 /// The input of the task that fetches a claimed session.
@@ -53,10 +68,12 @@ pub(super) struct SessionFetchInput {
     pub id: Box<str>,
     /// The former owner, if that is another node.
     pub former: Option<IncarnationId>,
-    /// Whether the client wants a new session. Then only the end of the old one is awaited.
-    pub discards: bool,
-    /// The sequence number of the claim.
+    pub goal: SessionSearchGoal,
+    /// The stamp of the claim, and its sequence number.
+    pub claim: Stamp,
     pub sequence: u64,
+    /// Notified for each answer of another node.
+    pub answered: Arc<Notify>,
     /// Closed when all nodes have acknowledged the claim, or their time is over.
     pub settled: watch::Receiver<()>,
     /// Lets the connections continue that wait for the session.
@@ -92,7 +109,7 @@ impl SessionFetches {
     /// discards a session that has not ended yet.
     pub fn take_claim(&self, id: &str, discard: bool) -> Option<OwnClaimResult> {
         let entry = self.entries.lock().remove(id)?;
-        (!discard || entry.discards && entry.is_denied).then(|| entry.claimed())
+        (!discard || entry.outcome.has_ended).then(|| entry.claimed())
     }
 
     /// Removes an arrival that has finished and for which no connection waits, and returns its claim. `gone` is a
@@ -105,65 +122,21 @@ impl SessionFetches {
         is_forsaken.then(|| entries.remove(id)).flatten().map(|entry| entry.claimed())
     }
 
-    /// Notes that a session has arrived. It counts only if `from` was asked for it: the session of any other node may
-    /// be older than the one that the client knows.
-    pub(super) fn handle_arrived(&self, id: &str, from: &IncarnationId) {
-        if let Some(entry) = self.entries.lock().get_mut(id) {
-            entry.arrived = entry.asked.contains(from);
-        }
-    }
-
-    /// Records a node's offer of a session. Gives the offer back if no running fetch can use it.
-    pub fn handle_session_offer(&self, id: &str, holder: SessionOfferingNode) -> Option<SessionOfferingNode> {
+    /// Records a node's answer. Gives the answer back if no running fetch can use it.
+    pub(super) fn handle_answer(&self, id: &str, answer: SessionAnswer) -> Option<SessionAnswer> {
         match self.entries.lock().get_mut(id) {
-            Some(entry) if !*entry.finished.borrow() && entry.holders.len() < HANDOVER_INBOX_MESSAGES_MAX => {
-                entry.holders.push(holder);
-                entry.changed.notify_one();
+            Some(entry) if !*entry.finished.borrow() && entry.answers.len() < HANDOVER_INBOX_MESSAGES_MAX => {
+                entry.answers.push(answer);
+                entry.answered.notify_one();
                 None
             }
-            _ => Some(holder),
+            _ => Some(answer),
         }
     }
 
-    /// Returns the nodes that have offered the session.
-    pub(super) fn holders(&self, id: &str) -> Vec<SessionOfferingNode> {
-        self.entries.lock().get(id).map(|entry| entry.holders.clone()).unwrap_or_default()
-    }
-
-    /// Notes that a node does not have the session.
-    pub fn handle_session_not_held(&self, id: &str, from: &IncarnationId) {
-        if let Some(entry) = self.entries.lock().get_mut(id)
-            && entry.asked.last() == Some(from)
-        {
-            entry.is_denied = true;
-            entry.changed.notify_one();
-        }
-    }
-
-    /// Asks the node with a replica instead of the former owner.
-    pub(super) fn ask_instead(&self, id: &str, keeper: &IncarnationId) {
-        if let Some(entry) = self.entries.lock().get_mut(id) {
-            entry.asked.push(keeper.clone());
-            entry.is_denied = false;
-        }
-    }
-
-    /// Waits for the answer of a node that was asked. Returns whether one offers the session.
-    pub(super) async fn is_offered(&self, id: &str) -> bool {
-        loop {
-            let changed = {
-                let entries = self.entries.lock();
-                let Some(entry) = entries.get(id) else { return false };
-                if entry.holders.iter().any(|holder| entry.asked.contains(&holder.incarnation_id)) {
-                    return true;
-                }
-                if entry.is_denied {
-                    return false;
-                }
-                entry.changed.clone()
-            };
-            changed.notified().await;
-        }
+    /// Takes the new answers for the fetch with this claim. Returns `None` if a connection has ended that fetch.
+    pub(super) fn take_answers(&self, id: &str, claim: Stamp) -> Option<Vec<SessionAnswer>> {
+        Some(std::mem::take(&mut self.entries.lock().get_mut(id).filter(|it| it.claim == claim)?.answers))
     }
 
     /// Waits until a session that is on its way has arrived. Returns at once if there is none.
@@ -177,21 +150,17 @@ impl SessionFetches {
 
     /// Wakes the connections that wait for this session, and returns the unused offers. The client may then claim the
     /// session anew, and later offers belong to that new fetch.
-    pub(super) fn finish(&self, id: &str, finish: &watch::Sender<bool>) -> Vec<SessionOfferingNode> {
+    pub(super) fn finish(
+        &self,
+        id: &str,
+        outcome: SessionFetchOutcome,
+        finish: &watch::Sender<bool>,
+    ) -> Vec<SessionOffer> {
         let mut entries = self.entries.lock();
-        let late = entries.get_mut(id).map(|entry| std::mem::take(&mut entry.holders)).unwrap_or_default();
         finish.send_replace(true);
-        late
-    }
-
-    /// Removes and returns the offers of a session whose claims are at least as new as `from`.
-    pub(super) fn take_offers_since(&self, id: &str, from: Stamp) -> Vec<SessionOfferingNode> {
-        let mut entries = self.entries.lock();
-        entries
-            .get_mut(id)
-            .into_iter()
-            .flat_map(|entry| entry.holders.extract_if(.., |it| it.claim >= from))
-            .collect()
+        let Some(entry) = entries.get_mut(id).filter(|it| *it.finished.borrow()) else { return Vec::new() };
+        entry.outcome = outcome;
+        entry.answers.drain(..).filter_map(SessionAnswer::into_offer).collect()
     }
 }
 
@@ -247,15 +216,12 @@ impl Handovers {
         now: Instant,
     ) -> watch::Receiver<bool> {
         let arrivals = &self.arrivals;
-        let (finish, finished) = watch::channel(false);
+        let ((finish, finished), answered) = (watch::channel(false), Arc::<Notify>::default());
         let entry = SessionFetchEntry {
             claim: Stamp(0),
-            holders: Vec::new(),
-            asked: Vec::new(),
-            discards,
-            is_denied: false,
-            arrived: false,
-            changed: Arc::default(),
+            answers: Vec::new(),
+            answered: answered.clone(),
+            outcome: SessionFetchOutcome::default(),
             waiters: waiter.into_iter().collect(),
             finished: finished.clone(),
         };
@@ -269,18 +235,24 @@ impl Handovers {
             hash_map::Entry::Vacant(place) => place.insert(entry),
         };
         let Written { seq, stamp, replaced } = claim();
+        let goal = match () {
+            () if discards => SessionSearchGoal::Discarded,
+            () if replaced.is_some() || holder.is_some() => SessionSearchGoal::Known,
+            () => SessionSearchGoal::Possible,
+        };
         let former =
             replaced.map(|winner| winner.replica).filter(|former| *former != self.context.me()).or(holder);
         if let Some(entry) = arrivals.entries.lock().get_mut(id) {
             entry.claim = stamp;
-            entry.asked.extend(former.clone());
         }
         let settled = self.sets.settled(SESSION_CLAIMS_SET, seq, now);
         self.begin(HandoverTask::Arrive(SessionFetchInput {
             id: id.into(),
             former,
-            discards,
+            goal,
+            claim: stamp,
             sequence: seq,
+            answered,
             settled,
             finish,
         }));
@@ -288,20 +260,20 @@ impl Handovers {
     }
 
     /// Declines for now to merge an older session of the client. The node that has it will offer it again.
-    pub(super) fn put_off_merge(&self, id: &str, holder: &SessionOfferingNode) {
+    pub(super) fn put_off_merge(&self, id: &str, holder: &SessionOffer) {
         self.keep_merge_state_for_reoffer(id, holder);
-        self.context.send_step(&holder.incarnation_id, id, holder.offer, SessionOfferMessage::Declined);
+        self.context.send_step(&holder.node, id, holder.number, SessionOfferMessage::Declined);
     }
 
     /// Keeps the information that a session needs for a merge until `holder` has had time to offer its older session
     /// again.
-    pub(super) fn keep_merge_state_for_reoffer(&self, id: &str, holder: &SessionOfferingNode) {
+    pub(super) fn keep_merge_state_for_reoffer(&self, id: &str, holder: &SessionOffer) {
         // A node that misses the answer to its offer waits for a whole timeout before it offers again.
         let now = clock::now();
         self.context.activity.note();
         self.stale_sessions.expect_offer_until(
             id,
-            now + 2 * self.context.session_move_timeout_with(Some(&holder.incarnation_id)),
+            now + 2 * self.context.session_move_timeout_with(Some(&holder.node)),
             now,
         );
     }
@@ -309,39 +281,16 @@ impl Handovers {
 
 #[cfg(test)]
 mod tests {
-    use rumormq_gossip::{Incarnation, NodeName};
-
     use super::*;
 
     fn waited_for(finished: watch::Receiver<bool>) -> SessionFetchEntry {
         SessionFetchEntry {
             claim: Stamp(7),
-            holders: Vec::new(),
-            asked: Vec::new(),
-            discards: false,
-            is_denied: false,
-            arrived: false,
-            changed: Arc::default(),
+            answers: Vec::new(),
+            answered: Arc::default(),
+            outcome: SessionFetchOutcome::default(),
             waiters: vec![1, 2],
             finished,
-        }
-    }
-
-    #[test]
-    fn a_newer_session_is_expected_if_one_arrives_from_a_node_that_was_not_asked() {
-        let incarnation_id = |name| IncarnationId {
-            name: NodeName::parse(name).expect("a name"),
-            incarnation: Incarnation(1),
-        };
-        for (from, expected) in [("former@h", false), ("older@h", true)] {
-            let arrivals = SessionFetches::default();
-            let entry = SessionFetchEntry {
-                asked: vec![incarnation_id("former@h")],
-                ..waited_for(watch::channel(true).1)
-            };
-            arrivals.entries.lock().insert("c".into(), entry);
-            arrivals.handle_arrived("c", &incarnation_id(from));
-            assert_eq!(arrivals.take_claim("c", false).map(|it| it.expects_stale_session), Some(expected));
         }
     }
 

@@ -1,4 +1,4 @@
-//! Finds a session in a replica when the session's node does not answer.
+//! Finds a session in a replica when the session's node is dead.
 
 use std::sync::Arc;
 
@@ -14,13 +14,13 @@ use crate::cluster::host::ReplicatedSession;
 pub type IsJudged = Arc<dyn Fn(ReplicaNumber) -> bool + Send + Sync>;
 
 impl Handovers {
-    /// Continues a session from its replica if its node cannot be reached, or merges the replica into the session here.
-    pub(in crate::cluster) fn revive(&self, client: &str) {
-        let Some(replicated) = self.context.session_replica_of_down_node(client) else { return };
+    /// Continues a session from its replica if its node is dead, or merges the replica into the session here. Returns
+    /// whether it has.
+    pub(in crate::cluster) fn revive(&self, client: &str) -> bool {
+        let Some(replicated) = self.context.session_replica_of_down_node(client) else { return false };
         let user = || self.context.host.replicated_user(replicated.replica, client);
-        if self.sets.sessions_discarded_below(client, user) <= replicated.claim {
-            self.context.restore_session_from_replica(&replicated, replicated.claim, client);
-        }
+        self.sets.sessions_discarded_below(client, user) <= replicated.claim
+            && self.context.restore_session_from_replica(&replicated, replicated.claim, client)
     }
 
     /// Returns whether the replica of a client's session may turn out to be obsolete: its node has started again, and

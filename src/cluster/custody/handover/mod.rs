@@ -22,8 +22,8 @@
 //! | 9. The holder forgets the session as soon as it is stored: on the owner's disk, and on the node that has the owner's replica. | `Installed` | owner, holder |
 //! | 10. The owner reads what origins that could not be reached have for the session. Then it tells the former owner, which lets them delete it. | `FinishedCatchUpRange` | owner, former owner |
 //!
-//! If anything fails, the owner tries the next holder. If there is none, the client gets a new session. The first
-//! holder keeps its session and offers it again (`Declined`, `Gone`). It is then merged, like a stale session.
+//! If a step fails or takes too long, the holder keeps its session and offers it again (`Declined`, `Gone`). The owner's
+//! [search](rumormq_custody::SessionSearch) waits for that until the holder is dead.
 //!
 //! - *The holder is dead or cut off*, which looks the same: the node with a [replica](crate::cluster::custody::replicas) of its sessions
 //!   answers in its place. The replica has everything that clients were told until the node was cut off. If there is
@@ -34,10 +34,9 @@
 //!   that connects elsewhere.
 //! - *The client wants a new session*: nothing moves. Its node only waits until the old session has ended.
 //!
-//! `departure` and `arrival` decide what a holder and an owner do next. They are state machines without sockets, clocks
-//! and tasks. Their drivers carry out the steps, one task for each session that moves.
+//! `departure` decides what a holder does next, and the search does that for an owner. They are state machines without
+//! sockets, clocks and tasks. Their drivers carry out the steps, one task for each session that moves.
 
-mod arrival;
 mod arrival_driver;
 mod arrivals;
 mod deadline;
@@ -51,12 +50,14 @@ mod pending_session;
 mod stale_sessions;
 #[cfg(test)]
 mod tests;
+mod transfer;
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use rumormq_custody::SessionOffer;
 use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::{IncarnationId, NodeName, Stamp, Winner};
 use rumormq_machine::spawn_in;
@@ -71,7 +72,7 @@ use crate::cluster::custody::pins::MovedSessionPins;
 use crate::cluster::custody::readers::CatchUpReaders;
 use crate::cluster::delivery::forward::ForwardStreams;
 use crate::cluster::sets::{Claim, ReplicatedSets};
-use arrivals::{SessionFetchInput, SessionFetches};
+use arrivals::{SessionAnswer, SessionFetchInput, SessionFetches};
 pub use drain::{DrainTarget, preferred_node};
 use late_wills::LateWills;
 use lost_holders::IsJudged;
@@ -150,15 +151,7 @@ impl CountsByClient {
 enum HandoverTask {
     Arrive(SessionFetchInput),
     Depart { id: Box<str>, messages: mpsc::Receiver<MessageFromNewOwner> },
-    Merge { id: Box<str>, holder: SessionOfferingNode },
-}
-
-/// A node that offers a session.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct SessionOfferingNode {
-    incarnation_id: IncarnationId,
-    offer: u64,
-    claim: Stamp,
+    Merge { id: Box<str>, holder: SessionOffer },
 }
 
 impl Handovers {
@@ -198,7 +191,7 @@ impl Handovers {
         let _ = self.jobs.send(job);
     }
 
-    fn begin_merge(&self, id: Box<str>, holder: SessionOfferingNode) {
+    fn begin_merge(&self, id: Box<str>, holder: SessionOffer) {
         self.merging.add(&id);
         self.begin(HandoverTask::Merge { id, holder });
     }
@@ -308,8 +301,8 @@ impl Handovers {
     ) {
         match message {
             HandoverMessage::Holding { id, offer, claim } => {
-                let holder = SessionOfferingNode { incarnation_id: from.clone(), offer, claim };
-                if let Some(holder) = self.arrivals.handle_session_offer(&id, holder) {
+                let offer = SessionAnswer::Offer(SessionOffer { node: from.clone(), number: offer, claim });
+                if let Some(SessionAnswer::Offer(holder)) = self.arrivals.handle_answer(&id, offer) {
                     self.begin_merge(id, holder);
                 }
             }
@@ -323,7 +316,7 @@ impl Handovers {
                     match self.context.session_replica_of_down_node(&id) {
                         Some(replicated) => self.offer_to_owner(&id, replicated.claim),
                         // Answers "no session" only if each replica here with that session came from the asker.
-                        // Otherwise this node may soon find the session's node unreachable, and offer the session
+                        // Otherwise this node may soon find the session's node dead, and offer the session
                         // itself.
                         None if self
                             .context
@@ -338,7 +331,9 @@ impl Handovers {
                     }
                 }
             }
-            HandoverMessage::Nothing { id } => self.arrivals.handle_session_not_held(&id, from),
+            HandoverMessage::Nothing { id } => {
+                _ = self.arrivals.handle_answer(&id, SessionAnswer::Denial(from.clone()))
+            }
             HandoverMessage::Session { id, offer, step } => match step {
                 SessionOfferMessage::Take { .. }
                 | SessionOfferMessage::ShipAfter { .. }
@@ -385,7 +380,7 @@ impl Handovers {
 }
 
 /// Returns the claim of a session of which this node has only a replica, if the replica must be offered to the claiming
-/// node. This is so if the replica's node cannot be reached. A node that has restarted with the session has the same
+/// node. This is so if the replica's node is dead. A node that has restarted with the session has the same
 /// claim, and [asks for the replica](crate::cluster::custody::replicas) itself.
 fn claim_of_replica_to_offer(id: &str, claim: &Claim, context: &ClusterContext) -> Option<Stamp> {
     let replicated = context.session_replica_of_down_node(id)?;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use rumormq_custody::Verdict;
 use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::{Stamp, Written};
-use rumormq_network::Peer;
 use rumormq_wire::handover::HandoverMessage;
 use tokio::sync::watch;
 
@@ -66,31 +66,29 @@ impl Handovers {
         wanted: RequestedSessionKind,
         now: Instant,
     ) -> Option<PendingSession> {
-        let discard = wanted.discard;
-
-        // A node that stops still hands its sessions over.
-        let answers = |peer: &Arc<Peer>| peer.destination().is_some_and(|it| peer.answers(&it));
-        let is_alone = !self.context.peers.all().iter().any(|peer| peer.is_reachable() || answers(peer));
-        // The replica is tried after reachability was checked. So a node that fails just now is either asked, or its
-        // replica is used.
-        if !discard {
-            self.revive(id);
-        }
+        let (discard, context) = (wanted.discard, &self.context);
+        let is_alone = !context.peers.all().iter().any(|peer| peer.is_reachable())
+            && context.last_starts().iter().all(|it| context.verdict(it) == Verdict::Dead);
+        let is_here = || {
+            self.arrivals.claim(id).is_none()
+                && self.sets.session_owner(id).is_some_and(|claim| claim.owner == context.me())
+                && context.host.session_claim(id).is_some()
+        };
         if is_alone {
             SessionEvent::emit(id, || SessionChange::NotSought);
+        }
+        if is_alone || !discard && is_here() {
+            if !discard {
+                self.revive(id);
+            }
             return None;
         }
         let is_elsewhere =
-            || self.sets.owner_elsewhere(id).is_some_and(|claim| self.context.has_way_to(&claim.owner));
+            || self.sets.owner_elsewhere(id).is_some_and(|claim| context.has_way_to(&claim.owner));
         if discard && !self.arrivals.is_awaited(id) && !is_elsewhere() {
             return None;
         }
-        let waiter = self.context.number();
-        let has_begun = self.arrivals.claim(id).is_some();
-        let is_own = self.sets.session_owner(id).is_some_and(|claim| claim.owner == self.context.me());
-        if !has_begun && is_own && self.context.host.session_claim(id).is_some() {
-            return None;
-        }
+        let waiter = context.number();
         let claim = || self.sets.write_claim(id, wanted, true, Stamp::default(), now);
         // A new session may be in a replica here before its claim has arrived. Then the replica tells which node to
         // ask.

@@ -6,16 +6,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use rumormq_custody::NodePhase;
 use rumormq_custody::event::{SessionChange, SessionEvent};
+use rumormq_custody::{NodePhase, SessionOffer};
 use rumormq_machine::clock;
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use rumormq_machine::wakeups::{next_busy_tick, next_waiting_tick};
 use rumormq_wire::handover::SessionOfferMessage;
 
-use super::arrival::SessionFetchFailure;
-use super::arrival_driver::SessionOffer;
-use super::{Handovers, PUBLISH_WAIT_BEFORE_MERGE, SessionOfferingNode};
+use super::transfer::{AcceptedOffer, SessionFetchFailure};
+use super::{Handovers, PUBLISH_WAIT_BEFORE_MERGE};
 use crate::cluster::host::{ClientSessionAwareness, MergedSessionPart};
 use crate::cluster::observe::SessionMoveResult;
 
@@ -129,15 +128,15 @@ impl Handovers {
 
 /// Merges a stale session into the session here: the messages that the client may not have, and subscriptions
 /// that it assumes to have.
-pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: SessionOfferingNode) {
+pub(super) async fn merge(handovers: Arc<Handovers>, id: Box<str>, holder: SessionOffer) {
     try_merge_stale_session(&handovers, &id, &holder).await;
     // Ends only this merge. Further nodes, which had no link when the session was claimed, may still offer older
     // sessions.
     handovers.merging.remove(&id);
 }
 
-async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &SessionOfferingNode) {
-    let mut offer = SessionOffer::new(handovers, id, holder.clone());
+async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &SessionOffer) {
+    let mut offer = AcceptedOffer::new(handovers, id, holder.clone());
     let is_here = handovers.context.host.session_claim(id).is_some();
     // A starting node may own a session that it does not have: it may have claimed the session again while handing it
     // to the keeper.
@@ -160,7 +159,7 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
         }
         // The client knows only the stale session, so this node claims that one.
         ClientSessionAwareness::Unknown => {
-            let (now, holder) = (clock::now(), Some(holder.incarnation_id.clone()));
+            let (now, holder) = (clock::now(), Some(holder.node.clone()));
             handovers.begin_session_fetch(
                 id,
                 None,
@@ -173,7 +172,7 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
         }
     }
     offer.send_step(SessionOfferMessage::Take { complete: false });
-    SessionEvent::emit(id, || SessionChange::Merging { from: holder.incarnation_id.clone() });
+    SessionEvent::emit(id, || SessionChange::Merging { from: holder.node.clone() });
     let received = offer.receive(PUBLISH_WAIT_BEFORE_MERGE + handovers.context.session_move_timeout()).await;
     match received.map(|state| handovers.context.host.merge(id, &state)) {
         Ok(Ok(MergedSessionPart::Subscriptions { routed_by })) => {
@@ -186,7 +185,7 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
         Ok(Ok(MergedSessionPart::All)) => {
             handovers.readers.watch(id);
             handovers.context.counters.takeovers_merged.inc();
-            handovers.context.events.note_move(SessionMoveResult::Merged, id, &holder.incarnation_id.name);
+            handovers.context.events.note_move(SessionMoveResult::Merged, id, &holder.node.name);
             handovers.keep_merge_state_for_reoffer(id, holder);
             offer.confirm();
         }
@@ -194,7 +193,7 @@ async fn try_merge_stale_session(handovers: &Arc<Handovers>, id: &str, holder: &
         Err(SessionFetchFailure::Gone) => {}
         _ => {
             handovers.context.counters.takeovers_failed.inc();
-            handovers.context.events.note_move(SessionMoveResult::Failed, id, &holder.incarnation_id.name);
+            handovers.context.events.note_move(SessionMoveResult::Failed, id, &holder.node.name);
             handovers.put_off_merge(id, holder);
         }
     }

@@ -7,8 +7,6 @@ use proptest::prelude::*;
 use rumormq_gossip::{Incarnation, IncarnationId, NodeName, Stamp};
 use rumormq_wire::handover::SessionOfferMessage;
 
-use super::SessionOfferingNode;
-use super::arrival::{self, SessionFetchFailure, SessionFetchStateMachine};
 use super::departure::{self, NewOwnerRouteWatermark, SessionClaims, SessionSendStateMachine};
 use crate::cluster::host::{ClaimPurpose, SessionPortion};
 use crate::cluster::sets::{Claim, ClaimValue};
@@ -23,24 +21,12 @@ fn claim(owner: &str, stamp: u64) -> Claim {
     Claim { owner: node(owner), stamp: Stamp(stamp), value: ClaimValue::default() }
 }
 
-fn holder(name: &str, claim: u64) -> SessionOfferingNode {
-    SessionOfferingNode { incarnation_id: node(name), offer: claim, claim: Stamp(claim) }
-}
-
 /// Returns the step that follows these outcomes.
 fn departs(
     outcomes: impl IntoIterator<Item = departure::SessionSendStepOutcome>,
 ) -> departure::SessionSendStep {
     let (mut departure, first) = SessionSendStateMachine::new(TIMEOUT);
     outcomes.into_iter().fold(first, |_, outcome| departure.handle(outcome))
-}
-
-fn arrives(
-    discards: bool,
-    outcomes: impl IntoIterator<Item = arrival::SessionFetchStepOutcome>,
-) -> arrival::SessionFetchStep {
-    let (mut arrival, first) = SessionFetchStateMachine::new(discards);
-    outcomes.into_iter().fold(first, |_, outcome| arrival.handle(outcome))
 }
 
 #[test]
@@ -93,48 +79,6 @@ fn a_holder_without_the_session_says_so() {
     assert_eq!(departs([checked, Released(false), Done]), Step::End);
 }
 
-#[test]
-fn the_newest_session_is_taken_first() {
-    use arrival::SessionFetchStep as Step;
-    use arrival::SessionFetchStepOutcome::*;
-    let listed = Listed(vec![holder("a@h", 3), holder("b@h", 7), holder("c@h", 5)]);
-    let first = [Answered(true), listed.clone()];
-    assert_eq!(arrives(false, first.clone()), Step::Take(holder("b@h", 7)));
-    let declined = first.clone().into_iter().chain([Failed(self::SessionFetchFailure::Silent), Done]);
-    assert_eq!(arrives(false, declined), Step::Take(holder("c@h", 5)));
-    let taken = first.into_iter().chain([Done, Done, Done, Done]);
-    assert_eq!(arrives(false, taken), Step::Finish(vec![holder("a@h", 3), holder("c@h", 5)]));
-}
-
-/// The former owner may have claimed the session without receiving it.
-#[test]
-fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
-    use arrival::SessionFetchStep as Step;
-    use arrival::SessionFetchStepOutcome::*;
-    let missing =
-        [Answered(true), Listed(vec![holder("a@h", 3)]), Failed(self::SessionFetchFailure::Gone), Done];
-    assert_eq!(arrives(false, missing.clone()), Step::AwaitAll);
-    let others = missing.into_iter().chain([Done, Listed(vec![])]);
-    assert_eq!(arrives(false, others), Step::Finish(vec![]), "it waits only once");
-    assert_eq!(arrives(false, [Answered(false)]), Step::AwaitAll);
-    assert_eq!(arrives(true, [Answered(false)]), Step::Finish(vec![]), "a new session needs no old one");
-}
-
-#[test]
-fn a_session_is_asked_for_again_if_the_last_offer_is_withdrawn() {
-    use arrival::SessionFetchStep as Step;
-    use arrival::SessionFetchStepOutcome::*;
-    let withdrawn = [
-        Answered(false),
-        Done,
-        Listed(vec![holder("a@h", 3)]),
-        Failed(self::SessionFetchFailure::Gone),
-        Done,
-    ];
-    assert_eq!(arrives(false, withdrawn.clone()), Step::Ask);
-    assert_eq!(arrives(false, [withdrawn.clone(), withdrawn].concat()), Step::Finish(vec![]), "only once");
-}
-
 /// A session that moves from one node to another, over links that lose messages.
 #[derive(Default)]
 struct World {
@@ -145,6 +89,8 @@ struct World {
     /// Whether the owner has continued with it.
     is_installed: bool,
     is_offered: bool,
+    /// The pieces that the owner has got since it accepted an offer.
+    pieces: Option<u8>,
     /// For each message and each wait, whether it fails.
     failures: VecDeque<bool>,
 }
@@ -214,47 +160,26 @@ impl World {
         })
     }
 
-    /// Carries out a step of the new owner. Returns `None` if it waits for a message.
-    fn owner_does(&mut self, step: &arrival::SessionFetchStep) -> Option<arrival::SessionFetchStepOutcome> {
-        use arrival::{SessionFetchStep as Step, SessionFetchStepOutcome as Outcome};
-        let receive = |world: &mut World| match world.to_owner.pop_front() {
-            Some(_) => Some(Outcome::Done),
-            None if world.fails() => Some(Outcome::Failed(SessionFetchFailure::Silent)),
-            None => None,
+    /// Lets the new owner react to an offer or a piece, or give up its wait. Returns whether it has done anything.
+    fn owner_acts(&mut self) -> bool {
+        let step = match (self.pieces, self.to_owner.pop_front()) {
+            (None, _) if std::mem::take(&mut self.is_offered) => match self.is_installed {
+                true => SessionOfferMessage::Installed,
+                false => SessionOfferMessage::Take { complete: true },
+            },
+            (Some(0), Some(_)) => SessionOfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 },
+            (Some(_), Some(_)) => SessionOfferMessage::Installed,
+            (Some(_), None) if self.is_offered || self.fails() => SessionOfferMessage::Declined,
+            _ => return false,
         };
-        match step {
-            Step::Ask => self.is_offered.then_some(Outcome::Answered(true)),
-            Step::AwaitAll => Some(Outcome::Done),
-            Step::ListHolders => {
-                let is_offered = std::mem::take(&mut self.is_offered);
-                Some(Outcome::Listed(if is_offered { vec![holder("a@h", 1)] } else { Vec::new() }))
-            }
-            Step::Take(_) | Step::TakeSnapshot => receive(self),
-            Step::Subscribe if self.fails() => Some(Outcome::Failed(SessionFetchFailure::Malformed)),
-            Step::Subscribe => Some(Outcome::Done),
-            Step::Install => {
-                self.is_installed = true;
-                self.send_to_holder(SessionOfferMessage::Installed);
-                Some(Outcome::Done)
-            }
-            Step::Decline(_) => {
-                self.send_to_holder(SessionOfferMessage::Declined);
-                Some(Outcome::Done)
-            }
-            Step::Finish(_) => None,
-        }
-    }
-
-    /// Sends the message with which the owner begins a step.
-    fn owner_begins(&mut self, step: &arrival::SessionFetchStep) {
-        let message = match step {
-            arrival::SessionFetchStep::Take(_) => SessionOfferMessage::Take { complete: true },
-            arrival::SessionFetchStep::TakeSnapshot => {
-                SessionOfferMessage::ShipAfter { sequence: 1, routes: 2, next_from: 3 }
-            }
-            _ => return,
+        self.is_installed |= step == SessionOfferMessage::Installed;
+        self.pieces = match step {
+            SessionOfferMessage::Take { .. } => Some(0),
+            SessionOfferMessage::ShipAfter { .. } => Some(1),
+            _ => None,
         };
-        self.send_to_holder(message);
+        self.send_to_holder(step);
+        true
     }
 }
 
@@ -263,42 +188,15 @@ proptest! {
     #[test]
     fn a_session_is_never_lost(failures in prop::collection::vec(prop::bool::weighted(0.3), 0..40)) {
         let mut world = World { is_held: true, failures: failures.into(), ..World::default() };
-        let (mut departure, mut holder_step) = SessionSendStateMachine::new(TIMEOUT);
-        let (mut arrival, mut owner_step) = SessionFetchStateMachine::new(false);
-        for _ in 0..500 {
-            let held = world.holder_does(&holder_step);
-            let owned = world.owner_does(&owner_step);
-            if held.is_none() && owned.is_none() {
-                // Both wait for a message that was lost. The holder notices first.
-                holder_step = departure.handle(departure::SessionSendStepOutcome::Failed);
-                if !matches!(owner_step, arrival::SessionFetchStep::Finish(_)) {
-                    owner_step = arrival.handle(arrival::SessionFetchStepOutcome::Failed(SessionFetchFailure::Silent));
-                    world.owner_begins(&owner_step);
-                }
-                continue;
-            }
-            if let Some(outcome) = held {
-                holder_step = departure.handle(outcome);
-            }
-            if let Some(outcome) = owned {
-                owner_step = arrival.handle(outcome);
-                world.owner_begins(&owner_step);
+        let (mut departure, mut step) = SessionSendStateMachine::new(TIMEOUT);
+        for _ in 0..1000 {
+            match (world.holder_does(&step), world.owner_acts()) {
+                (Some(outcome), _) => step = departure.handle(outcome),
+                // Both wait for a message that was lost.
+                (None, false) => step = departure.handle(departure::SessionSendStepOutcome::Failed),
+                (None, true) => {}
             }
             prop_assert!(world.is_held || world.is_installed);
-            if matches!(owner_step, arrival::SessionFetchStep::Finish(_)) {
-                if world.is_installed {
-                    // An offer of a session that was taken is answered at once.
-                    world.to_holder.push_back(SessionOfferMessage::Installed);
-                } else {
-                    // The next connection of the client begins anew.
-                    (arrival, owner_step) = SessionFetchStateMachine::new(false);
-                    world.to_owner.clear();
-                    world.to_holder.clear();
-                }
-            }
-            if holder_step == departure::SessionSendStep::End {
-                break;
-            }
         }
         prop_assert!(world.is_installed && !world.is_held, "the session has moved in the end");
     }

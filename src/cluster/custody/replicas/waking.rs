@@ -17,6 +17,7 @@ use super::questions::PeerQuestionRounds;
 pub(in crate::cluster) async fn watch_for_process_suspension(replicas: Arc<Replicas>) {
     let (mut pulse, mut activity) = (SuspensionDetector::default(), replicas.context.activity.watch());
     loop {
+        replicas.context.note_beat();
         let peers = replicas.context.reachable().into_iter().map(|peer| peer.name).collect();
         let last_beat = pulse.last_beat();
         if let Some(waking) = pulse.handle_beat(peers, clock::now()) {
@@ -50,6 +51,7 @@ impl Replicas {
         let has_acted = || !self.handovers.departing().iter().any(|id| is_connected(id));
         while !waking.is_over(has_claims, has_acted, clock::now()) {
             asker.next_round().await;
+            self.context.note_beat();
             waking.handle_round(asker.ask(&self.context.reachable(), &CustodyQuestion::Claims).await);
         }
         for replica in

@@ -352,6 +352,11 @@ impl Roster {
         self.start(id).is_some()
     }
 
+    /// Returns the state of a start that is in the replicated sets.
+    pub fn state(&self, id: &IncarnationId) -> Option<MemberState> {
+        self.start(id)?.state
+    }
+
     /// Returns whether a start is alive.
     pub fn is_live(&self, id: &IncarnationId) -> bool {
         self.start(id).is_some_and(Start::is_live)
