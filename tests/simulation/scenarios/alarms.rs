@@ -193,6 +193,30 @@ fn a_keeper_that_stops_just_after_its_node_is_lost_has_a_current_replica() {
 
 #[test]
 #[ignore = "slow"]
+fn a_keeper_that_stops_in_the_moment_of_a_crash_has_a_current_replica() {
+    isolated(|seed| {
+        for delay in [2, 5, 20] {
+            let script = &mut Script::new(seed + delay, 3, |_| {});
+            leave_session(script, 1, "d", "t");
+            publish(script, 1, "t", 0..10);
+            script.nodes.world.run(1000);
+            let keeper = script.keeper_of(1);
+            script.nodes.world.kill(1);
+            script.nodes.world.disk(1).restore(Contents::default());
+            script.nodes.world.run(delay);
+            stop(script, keeper);
+            script.start(1);
+            script.start(keeper);
+            script.await_converged(4 * SOON);
+            let client = script.connect(1, lasting("d"));
+            gets(script, &client, 0..10, SOON);
+            assert_eq!(notices(script), [""; 0], "after {delay} ms");
+        }
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_node_that_is_lost_just_after_its_keeper_began_to_stop_is_reported() {
     isolated(|seed| assert_eq!(lose_disk_while_the_keeper_stops(seed, false), ["n1 session"]));
 }

@@ -22,7 +22,11 @@ impl Replicas {
         let (context, mut asker) =
             (&self.context, PeerQuestionRounds::new(&self, QuestionRoundPauseRange::PROMPT));
         let mut replicas = context.host.replicas();
-        replicas.retain(|replica| replica.head.parent.is_none() && context.is_reachable(&replica.head.of));
+        replicas.retain(|replica| replica.head.parent.is_none());
+        // The periodic work may not have seen yet that a link has ended.
+        for replica in replicas.extract_if(.., |replica| !context.is_reachable(&replica.head.of)) {
+            context.host.note_silent(replica.id, true);
+        }
         while !replicas.is_empty() {
             asker.next_round().await;
             let nodes = Vec::from_iter(replicas.iter().map(|replica| replica.head.of.clone()));
