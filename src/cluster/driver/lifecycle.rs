@@ -88,8 +88,9 @@ impl Cluster {
     }
 
     /// Waits until the linked peers have everything that this node has written and forwarded, at most until `deadline`.
-    /// Then tells them that it will not come back, and ends.
+    /// Then tells them that it will not come back, waits as long again for them to learn that, and ends.
     pub async fn leave(self: &Arc<Self>, deadline: Instant) {
+        let patience = deadline.saturating_duration_since(clock::now());
         let is_waiting = |peer: &Arc<Peer>| {
             (peer.link_id().is_some() || peer.is_reachable()) && !peer.is_all_sent_and_acked()
         };
@@ -102,6 +103,10 @@ impl Cluster {
         self.sets.with_replication(clock::now(), |replication| replication.node.announce_left());
         self.transport.announce(NODE_STATUS_KEY, "left".to_owned());
         self.flush_wan_links().await;
+        wait_while(clock::now() + patience, || {
+            self.context.peers.all().iter().any(|it| it.link_id().is_some())
+        })
+        .await;
         self.transport.end().await;
     }
 }

@@ -1,14 +1,16 @@
 //! Short forms of the seeds in which the search has found a fault.
 
+use rumormq::admin::view::MemberState;
 use rumormq::config::{Config, TransportChoice};
 use rumormq::emulation::NetworkProfile;
 
 use crate::harness::decisions::{Change, Decisions};
-use crate::harness::isolation::{isolated, run_if_isolated};
+use crate::harness::isolation::{isolated, isolated_with, run_if_isolated};
 use crate::harness::journal::Journal;
 use crate::harness::mqtt::EXPIRY_SECS;
 use crate::harness::nodes::Nodes;
 use crate::harness::script::{SOON, Script};
+use crate::harness::world::Line;
 use crate::scenarios::histories::{self, declare, expect, start_reader};
 use crate::scenarios::laws::{gets, leave_session, notices, publish, stop};
 use crate::scenarios::networks::{MINUTE, named};
@@ -364,5 +366,50 @@ fn a_delayed_message_that_is_on_its_way_outlives_the_kill_of_all_nodes() {
         script.awaits("the node is ready", MINUTE, |it| it.nodes.is_ready(1));
         let client = script.connect(1, lasting("c"));
         script.awaits("the delayed message", MINUTE, |_| client.has_got("delayed"));
+    });
+}
+
+/// The keeper continues the session from the replica, and the copy of the leaving node then replaces that one.
+#[test]
+#[ignore = "slow"]
+fn a_leave_loses_nothing_of_a_publisher_that_hears_of_the_keepers_routes_late() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 1, "d", "t");
+        let keeper = script.keeper_of(1);
+        let origin = 5 - keeper;
+        let publisher = script.client(origin, "p");
+        let slow = Line { delay: 400, ..Line::LAN };
+        script.nodes.world.network().lines.extend([((keeper, origin), slow), ((origin, keeper), slow)]);
+        script.nodes.world.run(SOON);
+        assert!(script.nodes.leave(1, false));
+        for number in 0..200 {
+            publisher.send("t", &number.to_string());
+            script.nodes.world.run(50);
+        }
+        script.awaits("it leaves", MINUTE, |script| !script.nodes.world.is_running(1));
+        let client = script.connect(keeper, lasting("d"));
+        gets(script, &client, 0..200, MINUTE);
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_members_learn_of_a_leave_over_a_lossy_network() {
+    isolated_with(4, |seed| {
+        let script = &mut Script::new(seed, 3, |config| config.cluster_transport = TransportChoice::Quic);
+        for node in 4..12 {
+            script.start(node);
+            script.await_converged(MINUTE);
+            let lossy = Line { delay: 300, loss: 0.3, ..Line::LAN };
+            let ways = (1..=3).flat_map(|other| [((node, other), lossy), ((other, node), lossy)]);
+            script.nodes.world.network().lines.extend(ways);
+            script.nodes.world.run(SOON);
+            assert!(script.nodes.leave(node, false));
+            script.awaits("it leaves", 5 * MINUTE, |script| !script.nodes.world.is_running(node));
+            script.nodes.remove(node);
+            script.await_converged(MINUTE);
+            assert_eq!(script.state(1, node).filter(|it| *it != MemberState::Left), None, "n{node}");
+        }
     });
 }
