@@ -18,7 +18,7 @@ pub struct ClusterConfig {
     pub tls: Option<Arc<LinkTls>>,
     /// When this node's cluster was founded, as stored before the restart, in milliseconds since 1970.
     pub founded: Option<u64>,
-    /// Longest time that a connect waits for a silent node that may have the session.
+    /// Time after which a step of a session's move is tried again.
     pub takeover_timeout: Duration,
     /// How long a node that sees fewer than half of the members leaves their sessions and wills alone.
     pub minority_wait: Duration,

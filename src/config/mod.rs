@@ -363,8 +363,8 @@ pub struct Config {
     /// acknowledged and waits in the forward buffer for that peer. A longer time delays publishers while a peer dies; a
     /// shorter one fills the buffer for a peer that is only slow.
     pub puback_timeout: Duration,
-    /// Longest time that a CONNECT waits for an unresponsive node that may have the client's session. A longer time delays
-    /// clients when a node dies; a shorter one gives up sessions that an overloaded node was about to hand over.
+    /// Time after which a step of a session's move is tried again. It also limits the wait for nodes that are not known to have
+    /// the session. A longer time delays new clients beside a hung node; a shorter one repeats moves on an overloaded one.
     pub takeover_timeout: Duration,
     /// The number of nodes that hold each persistent session. With 2, another node holds a replica, so the session survives
     /// the loss of its machine. An acknowledgement then waits until the replica has the change. With 1, another node holds

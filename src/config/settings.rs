@@ -475,7 +475,7 @@ pub const SETTINGS: &[Setting] = &[
         "takeover_timeout",
         Millis,
         100..=HOUR,
-        "Longest time that a CONNECT waits for a node that may have the client's session",
+        "Time after which a step of a session's move is tried again",
         |c| &mut c.takeover_timeout,
     ),
     number_setting(

@@ -282,3 +282,22 @@ fn repeats_on_a_link_back_off_until_it_is_replaced() {
     };
     assert_eq!(Vec::from_iter((0..22).filter(sends)), [0, 3, 8, 18, 20]);
 }
+
+#[test]
+fn a_node_that_was_suspended_goes_on_without_its_keeper_only_after_it_has_run_for_a_while() {
+    let (mut saver, now) = (SaveTracker::new(false), Instant::now());
+    let changes = || BatchChangesForKeeper { bytes: Some(vec![1]), is_filled: true, is_passing: false };
+    saver.handle_new_keeper(now);
+    for batch in 1..=3 {
+        saver.handle_batch(batch, false, Some(changes()), now);
+        let replica = saver.replica.as_mut().expect("a replica");
+        replica.handle_ack(batch.min(2), false, true, now);
+        saver.handle_suspension(false);
+        assert_eq!(saver.poll_progress().safe, batch.min(2));
+    }
+    saver.replica.iter_mut().for_each(ReplicaSendWindow::handle_silence);
+    for (was_suspended, safe) in [(true, 2), (false, 3), (true, 3)] {
+        saver.handle_suspension(was_suspended);
+        assert_eq!((saver.poll_progress().safe, saver.waits_for_keeper()), (safe, safe == 2));
+    }
+}
