@@ -48,7 +48,7 @@ pub struct Verdicts {
     resumed: Option<Instant>,
     /// The time that the failure detector needs to hear a member, or to find it dead.
     detection: Duration,
-    /// The live members that do not answer, and since when.
+    /// The live members that do not answer, and since when, without this process's suspensions.
     silent: BTreeMap<IncarnationId, Instant>,
 }
 
@@ -66,9 +66,9 @@ impl Verdicts {
         now: Instant,
     ) {
         let mut former = std::mem::take(&mut self.silent);
-        if self.has_missed_beat(now) {
+        if let Some(last) = self.beat.filter(|_| self.has_missed_beat(now)) {
             self.resumed = Some(now);
-            former.clear();
+            former.values_mut().for_each(|since| *since += now - last);
         }
         self.silent.extend(silent.into_iter().map(|it| former.remove_entry(&it).unwrap_or((it, now))));
         self.started = self.beat.map_or(now, |_| self.started);

@@ -159,17 +159,19 @@ impl SessionSearch {
         }
         self.drop_offers_of_dead(view);
         let likely = self.living_holders_and_stand_ins(view);
+        let is_offered = likely.iter().any(|it| self.offers().any(|offer| offer.node == *it));
         let is_awaited = |it: &&IncarnationId| {
-            !(self.has_answered(it)
-                || self.has_had_time(it, view, now) && self.keeps_offered_session(it, view))
+            // The keeper of a restarted node has the replica of the new start, too.
+            let is_overtaken = is_offered && !self.holders.contains(it) && view.has_claim(it);
+            let is_excused = is_overtaken || self.has_had_time(it, view, now);
+            !(self.has_answered(it) || is_excused && self.keeps_offered_session(it, view))
         };
         let awaited = Vec::from_iter(likely.iter().filter(is_awaited).cloned());
         if !awaited.is_empty() {
             return self.ask(awaited, now);
         }
-        let is_found = likely.iter().any(|it| self.offers().any(|offer| offer.node == *it))
-            || self.is_revived && !self.holders.is_empty() && self.holders.is_disjoint(&likely);
-        if !is_found {
+        let is_continued = self.is_revived && !self.holders.is_empty() && self.holders.is_disjoint(&likely);
+        if !is_offered && !is_continued {
             let awaited = self.awaited_members(view, now);
             let awaits_claim =
                 self.goal == SessionSearchGoal::Possible && !view.is_claim_settled() && !is_overdue;

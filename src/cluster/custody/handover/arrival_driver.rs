@@ -39,13 +39,13 @@ pub(super) async fn run(handovers: Arc<Handovers>, input: SessionFetchInput) {
     let outcome = SessionFetchOutcome {
         expects_stale_session: !discards
             && former.is_some()
-            && !source.is_some_and(|it| search.has_asked(&it)),
+            && !source.as_ref().is_some_and(|it| search.has_asked(it)),
         has_ended: discards && search.has_former_owner_denied(),
     };
     let mut others = search.into_offers();
     let is_found = context.host.session_claim(&fetch.input.id).is_some();
     if !discards && is_found {
-        fetch.merge_others(std::mem::take(&mut others)).await;
+        fetch.merge_others(std::mem::take(&mut others), source).await;
     }
     let SessionFetchInput { id, finish, .. } = fetch.input;
     SessionEvent::emit(&id, || SessionChange::Sought { former, is_found });
@@ -129,8 +129,8 @@ impl SessionFetch<'_> {
     }
 
     /// Merges the sessions of further holders before the client is let in. One of them may be newer, such as the
-    /// replica of a node that has restarted with an older state.
-    async fn merge_others(&mut self, mut holders: Vec<SessionOffer>) {
+    /// replica of a node that has restarted with an older state. The session here has come from `source`.
+    async fn merge_others(&mut self, mut holders: Vec<SessionOffer>, source: Option<IncarnationId>) {
         let (handovers, SessionFetchInput { id, claim, former, settled, .. }) =
             (self.handovers, &mut self.input);
         let patience = handovers.context.session_move_timeout();
@@ -147,6 +147,7 @@ impl SessionFetch<'_> {
         }
         let answers = handovers.arrivals.take_answers(id, *claim).into_iter().flatten();
         holders.extend(answers.filter_map(SessionAnswer::into_offer));
+        holders.retain(|it| Some(&it.node) != source.as_ref());
         if !holders.is_empty() {
             holders.into_iter().for_each(|holder| handovers.begin_merge(id.clone(), holder));
             wait_while(deadline, || handovers.merging.contains(id)).await;

@@ -306,6 +306,18 @@ impl Handovers {
                     self.begin_merge(id, holder);
                 }
             }
+            // Messages between sites are not repeated, so the first offer may be lost.
+            HandoverMessage::Ask { id }
+                if self.context.is_far(&from.name)
+                    && self.departures.lock().contains_key(&id)
+                    && let Some(claim) = self.context.host.session_claim(&id)
+                    && self
+                        .sets
+                        .owner_elsewhere(&id)
+                        .is_some_and(|it| it.owner == *from && !it.discards(claim)) =>
+            {
+                self.context.send(from, &HandoverMessage::Holding { id, offer: self.context.number(), claim })
+            }
             // A node that has the session offers it when the claim arrives, or has already done so. If the session ends
             // because of the claim, the departure task answers.
             HandoverMessage::Ask { id } => {
