@@ -265,8 +265,11 @@ impl ClientConnection {
         match packet {
             Packet::PingReq => {
                 let mut state = self.client.lock();
-                let is_slow =
-                    || broker.context.cluster().is_some_and(|it| !it.context.round_trip_in_site().is_zero());
+                let is_slow = || {
+                    broker.context.cluster().is_some_and(|it| {
+                        !it.context.round_trip_in_site().is_zero() || it.context.was_suspended()
+                    })
+                };
                 if state.epoch == self.epoch
                     && (is_slow() && state.send_pingresp_ahead() || state.session.send(&Packet::PingResp))
                 {

@@ -47,6 +47,7 @@ pub mod id_reserve;
 mod keeper;
 mod last_replica;
 mod life;
+mod liveness;
 pub mod open_turns;
 mod parting;
 mod patience;
@@ -63,8 +64,6 @@ mod successors;
 #[cfg(test)]
 mod tests;
 pub mod unsettled;
-mod verdicts;
-mod waking;
 mod wills;
 
 pub use answers::{
@@ -78,6 +77,9 @@ pub use last_replica::{
     DiskStateCompleteness, IncarnationEnd, IncarnationEvidence, ReplicaEvidence, ReplicationEndReason,
 };
 pub use life::{LifecycleStep, LifecycleTimeouts, NodeLifecycle, NodePhase, RecoveryView};
+pub use liveness::{
+    ProcessSuspension, SignsOfLife, SuspensionDetector, Verdict, Verdicts, WaitAfterSuspension,
+};
 pub use parting::{DepartedNodeTakeover, ReplicationWaitOnStop};
 pub use patience::ProgressDeadline;
 pub use positions::{
@@ -98,8 +100,6 @@ pub use search::{
     SessionOffer, SessionSearch, SessionSearchGoal, SessionSearchStep, SessionSearchTimes, SessionSearchView,
 };
 pub use successors::UnneededRoundsByOrigin;
-pub use verdicts::{SignsOfLife, Verdict, Verdicts};
-pub use waking::{ProcessSuspension, SuspensionDetector, WaitAfterSuspension};
 pub use wills::{HeldWill, WillNews, WillWatch};
 
 /// How many successive rounds of questions to all nodes must find nothing before that counts as proof. One is not

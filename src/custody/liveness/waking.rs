@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, NodeName, Stamp};
 
-use super::{ClaimsAnswer, RoundAnswers};
+use crate::{ClaimsAnswer, RoundAnswers};
 
 /// The shortest suspension of this process after which a peer may count the node as silent, and continue its sessions
 /// from the replica.
