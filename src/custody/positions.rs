@@ -117,6 +117,17 @@ impl SessionCatchUpRange {
         }
     }
 
+    /// Returns the origins of this part that a session with the parts `others` does not have to read.
+    pub fn not_covered_by(
+        &self,
+        others: &[SessionCatchUpRange],
+    ) -> impl Iterator<Item = FinishedCatchUpRange> {
+        let same = others.iter().find(|it| (&it.former, it.claim) == (&self.former, self.claim));
+        let origins =
+            self.after.keys().filter(move |origin| same.is_none_or(|it| !it.after.contains_key(origin)));
+        origins.map(|&origin| FinishedCatchUpRange { former: self.former.clone(), claim: self.claim, origin })
+    }
+
     fn covers_publish(&self, origin: u64, (sequence, number): (u64, u64), topic: Topic<'_>) -> bool {
         self.after.get(&origin).is_some_and(|it| sequence > it.sequence && number >= it.from)
             && self.filters.iter().any(|filter| filter.matches(topic))

@@ -30,7 +30,8 @@ pub enum MessageSource {
 /// The positions of a session as they are stored and moved.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PortableSessionPositions {
-    parts: Vec<SessionCatchUpRange>,
+    /// The publishes that the session has still to read.
+    pub parts: Vec<SessionCatchUpRange>,
     had: Vec<(u64, u64)>,
     /// The numbers of further publishes that the session has had, by origin. This release writes only the urgent ones that the
     /// session has taken ahead.

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
-use rumormq_custody::SessionCatchUpRange;
+use rumormq_custody::{SessionCatchUpPositions, SessionCatchUpRange};
 use rumormq_machine::clock::{self, InstantWallConverter};
 use rumormq_mqtt::message::{PublishId, QueuedMessage};
 use rumormq_mqtt::topic::{SubscriptionFilter, Topic, TopicFilter};
@@ -223,17 +223,17 @@ impl SessionInstaller {
             session.release_stale_session_ids(body.incomplete_qos2_ids());
         }
         session.release_stale_session_ids(std::mem::take(&mut body.progress.unreleased_elsewhere));
-        session.inherit(
-            body.progress
-                .positions
-                .take()
-                .filter(|_| !descends || former_filters.is_some())
-                .unwrap_or_default(),
-            true,
-        );
+        let (mut positions, mut unread) = (body.progress.positions.take().unwrap_or_default(), Vec::new());
+        if descends && former_filters.is_none() {
+            unread = std::mem::take(&mut positions).parts;
+        }
+        session.inherit(positions, true);
+        let own_parts = session.positions().map_or(&[][..], SessionCatchUpPositions::parts);
+        let not_needed = Vec::from_iter(unread.iter().flat_map(|part| part.not_covered_by(own_parts)));
         session.forget_delivered(&version, &body, &ancestry.version);
         state.note_record_unsaved();
         drop(state);
+        cluster.inspect(|it| it.handovers.release_live_origins(client.id(), not_needed));
         let was_subscribed = |topic: Option<&str>| {
             former_filters.as_ref().is_none_or(|filters| {
                 topic

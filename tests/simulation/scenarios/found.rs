@@ -413,3 +413,25 @@ fn the_members_learn_of_a_leave_over_a_lossy_network() {
         }
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_merge_beside_a_dead_member_lets_the_live_ones_delete_their_forwards() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 4, |_| {});
+        script.nodes.world.power_off(4);
+        script.nodes.world.run(2 * SOON);
+        leave_session(script, 1, "d", "t");
+        let _stays = script.subscriber(1, "s", "t");
+        script.nodes.world.pause(1);
+        script.nodes.world.run(SOON);
+        let client = script.connect(2, lasting("d"));
+        script.nodes.world.resume(1);
+        script.nodes.world.run(2 * SOON);
+        assert_eq!(script.nodes.labelled(2, "takeovers_total", "merged"), Some(1.0));
+        publish(script, 3, "t", 0..20);
+        gets(script, &client, 0..20, SOON);
+        script.nodes.world.run(SOON);
+        assert_eq!(script.nodes.metric(3, "backlog_bytes"), Some(0.0));
+    });
+}

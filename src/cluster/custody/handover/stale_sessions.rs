@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_custody::event::{SessionChange, SessionEvent};
-use rumormq_custody::{NodePhase, SessionOffer};
+use rumormq_custody::{FinishedCatchUpRange, NodePhase, SessionOffer};
 use rumormq_machine::clock;
 use rumormq_machine::expiring_map::{ExpiringMap, WhenFull};
 use rumormq_machine::wakeups::{next_busy_tick, next_waiting_tick};
@@ -111,6 +111,14 @@ impl Handovers {
     pub fn note_possible_stale_sessions(&self, now: Instant) {
         self.stale_sessions.0.lock().all_until = Some(now + STALE_SESSION_OFFER_TIMEOUT);
         self.context.activity.note();
+    }
+
+    /// Tells a merged session's former owners that it will not read these parts. Otherwise they would keep their pins
+    /// while any member is down, and the live origins would keep all that they send there.
+    pub fn release_live_origins(&self, client: &str, mut not_needed: Vec<FinishedCatchUpRange>) {
+        let live = self.context.live_origins();
+        not_needed.retain(|it| live.contains(&it.origin));
+        self.pins.release_at_former_owners(client, not_needed);
     }
 
     /// Returns whether older sessions from other nodes are currently expected for all clients.
