@@ -178,11 +178,20 @@ impl History {
         use SessionChange::*;
         self.changes_of(device).any(|it| {
             time.contains(&(it.at + CLOCKS_APART))
-                && matches!(
+                && (matches!(
                     it.event,
                     Opened { is_present: false } | Restored | Revived { .. } | Imported | Merging { .. }
-                )
+                ) || self.opens_kept_copy(device, it))
         })
+    }
+
+    /// Returns whether a change opens a copy that its node had offered to a later owner.
+    fn opens_kept_copy(&self, device: DeviceId, change: &Noted<SessionChange>) -> bool {
+        use SessionChange::*;
+        let earlier = self.changes_of(device).rev().filter(|it| it.node == change.node && it.at < change.at);
+        let mut fates = earlier.filter(|it| matches!(it.event, Kept { .. } | Ended | Opened { .. }));
+        matches!(change.event, Opened { .. })
+            && fates.next().is_some_and(|it| matches!(it.event, Kept { .. }))
     }
 
     /// Returns whether a keeper has taken over from a running node since this time, while a fault parted the two.

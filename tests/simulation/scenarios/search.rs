@@ -271,8 +271,7 @@ fn fixed_small_seeds_have_no_finding() {
 #[ignore = "slow"]
 fn fixed_full_seeds_have_no_finding() {
     if !run_if_isolated(|seed| judge_full(seed, Seeds::Fixed)) {
-        // Seed 10 has one of the known faults.
-        run_seeds((1..=11).filter(|seed| *seed != 10)).assert_widths(1);
+        run_seeds(1..=10).assert_widths(1);
     }
 }
 
