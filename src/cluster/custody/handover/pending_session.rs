@@ -90,12 +90,12 @@ impl Handovers {
         }
         let waiter = context.number();
         let claim = || self.sets.write_claim(id, wanted, true, Stamp::default(), now);
-        // A new session may be in a replica here before its claim has arrived. Then the replica tells which node to
-        // ask.
-        let replicas =
-            (!discard && self.sets.last_claim(id).0 == 0).then(|| self.context.host.replicated(id));
+        // A new session may be in a replica here before its claim has arrived, and a lost node cannot renew a hidden claim.
+        // Then the replica tells which node to ask.
+        let replicas = if discard { Vec::new() } else { context.host.replicated(id) };
+        let mut nodes = replicas.into_iter().filter_map(|replicated| replicated.nodes.into_iter().next());
         let holder =
-            replicas.into_iter().flatten().find_map(|replicated| replicated.nodes.into_iter().next());
+            nodes.find(|it| self.sets.last_claim(id).0 == 0 || context.verdict(it) == Verdict::Unknown);
         let finished = self.begin_session_fetch(
             id,
             Some(waiter),
