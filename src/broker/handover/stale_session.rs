@@ -72,6 +72,9 @@ impl SessionInstaller {
                 BacklogItem::Loose(queued) => queued.message.publish,
                 BacklogItem::Stub(stub) => stub.publish,
             };
+            let parts = image.body.progress.positions.iter().flat_map(|it| &it.parts);
+            let not_needed = parts.flat_map(|part| part.not_covered_by(&[])).collect();
+            self.context.cluster().inspect(|it| it.handovers.release_live_origins(client.id(), not_needed));
             let owed = || image.body.into_undelivered(clock::now()).map(name).collect();
             self.context.blocks.note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::OtherUser),
