@@ -27,7 +27,7 @@ macro_rules! excuses {
 }
 
 excuses! {
-    ReportedByName: [4, 8], "reference/delivery", "is delivered, or its loss is [reported]";
+    ReportedByName: [4, 9], "reference/delivery", "is delivered, or its loss is [reported]";
     ReportedWithNode: [24, 15], "reference/delivery", "No second machine is lost before the new replica is complete.";
     ReportedUnjoined: [4, 4], "reference/delivery", "A new or wiped node reaches a member before clients publish.";
     SessionEnded: [40, 39], "reference/delivery", "the session is not persistent and its connection ends";
