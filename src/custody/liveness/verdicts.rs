@@ -14,7 +14,7 @@ use super::waking::PROCESS_SUSPENSION_THRESHOLD;
 /// lock its clients out.
 const DEAD_WITHOUT_PATH_AFTER: Duration = Duration::from_secs(30);
 
-/// What this node knows of one start of another node.
+/// This node's verdict on one start of another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// The start answers on a link or path.
@@ -28,13 +28,13 @@ pub enum Verdict {
 /// The signs of life of one start of another node.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SignsOfLife {
-    /// Its state by the failure detector and its own announcements.
+    /// The start's state, by the failure detector and the start's own announcements.
     pub state: Option<MemberState>,
-    /// Whether it has recently answered on a link or path.
+    /// Whether the start has recently answered on a link or path.
     pub answers: bool,
-    /// Whether this process has seen it alive.
+    /// Whether this process has seen the start alive.
     pub was_live: bool,
-    /// Whether a later start of its node is known.
+    /// Whether a later start of the same node is known.
     pub is_succeeded: bool,
 }
 

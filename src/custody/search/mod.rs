@@ -1,7 +1,8 @@
 //! The search for a session that this node has claimed: whom to ask, which offer to take, and when there is none.
 //!
 //! Invariant: the search passes over a node that may have the session only if that node has answered or is
-//! [dead](Verdict::Dead). So the client waits for a starved owner, and does not get a new session or an older copy.
+//! [dead](Verdict::Dead). So the client waits for a starved owner, and does not get a new session or an older copy. An
+//! acknowledgement of the claim without an offer counts as an answer after `patience`. Other sites need not acknowledge.
 //!
 //! | the search waits for | until |
 //! |---|---|
@@ -93,7 +94,7 @@ pub enum SessionSearchStep {
     End,
 }
 
-/// What this node has asked another one, and what that node has said.
+/// The questions to one other node, and that node's answers.
 #[derive(Debug, Default)]
 struct Dialogue {
     first_asked: Option<Instant>,
@@ -102,7 +103,7 @@ struct Dialogue {
     offer: Option<SessionOffer>,
     has_offered: bool,
     has_denied: bool,
-    /// Whether its session is of no use, so that its offers count as denials.
+    /// Whether the node's session is of no use, so that its offers count as denials.
     is_unusable: bool,
 }
 

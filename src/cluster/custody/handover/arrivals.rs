@@ -41,10 +41,10 @@ impl SessionFetchEntry {
     }
 }
 
-/// What another node has said of a session that this node has claimed.
+/// Another node's answer about a session that this node has claimed.
 pub(super) enum SessionAnswer {
     Offer(SessionOffer),
-    /// This node does not have the session.
+    /// The named node does not have the session.
     Denial(IncarnationId),
 }
 
@@ -54,7 +54,7 @@ impl SessionAnswer {
     }
 }
 
-/// How a fetch has ended.
+/// The result of a fetch.
 #[derive(Clone, Copy, Default)]
 pub(super) struct SessionFetchOutcome {
     /// Whether another node had the session and has not handed it over.
