@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rumormq_gossip::IncarnationId;
+use rumormq_gossip::{IncarnationId, Stamp};
 use rumormq_machine::clock;
 use rumormq_wire::custody::{CUSTODY_MESSAGE_TAG, CustodyMessage};
 use rumormq_wire::forward::append_small_frame;
@@ -83,6 +83,11 @@ impl ClusterContext {
     /// Sends a message of the custody protocol (replicas and takeovers) to all peers.
     pub(crate) fn tell_all(&self, message: &CustodyMessage) {
         self.peers.all().iter().filter_map(|peer| peer.destination()).for_each(|to| self.tell(&to, message));
+    }
+
+    /// Offers a node client `id`'s session, which is here with this claim. Each offer has a new number.
+    pub(in crate::cluster) fn send_offer(&self, to: &IncarnationId, id: &str, claim: Stamp) {
+        self.send(to, &HandoverMessage::Holding { id: id.into(), offer: self.number(), claim });
     }
 
     /// Sends one message about the move of client `id`'s session. `offer` identifies the attempt.

@@ -33,14 +33,11 @@ impl HandoverStepDeadline {
         self.at = self.at.min(clock::now() + patience);
     }
 
-    /// Returns whether the wait for these nodes is over. Call this often, because it also watches the network.
-    pub fn has_passed<'a>(
-        &mut self,
-        handovers: &Handovers,
-        awaited: impl IntoIterator<Item = &'a IncarnationId>,
-    ) -> bool {
+    /// Returns whether the wait is over. Delays on the path to `awaited` extend it.
+    /// Call this often, because it also watches the network.
+    pub fn has_passed(&mut self, handovers: &Handovers, awaited: Option<&IncarnationId>) -> bool {
         let now = clock::now();
-        if awaited.into_iter().any(|it| self.is_held_up(handovers, it, now)) {
+        if awaited.is_some_and(|it| self.is_held_up(handovers, it, now)) {
             self.at = self.at.max((now + handovers.context.session_move_timeout()).min(self.limit));
         }
         now >= self.at

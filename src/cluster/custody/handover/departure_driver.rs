@@ -150,9 +150,7 @@ impl SessionSendDriver<'_> {
                 if let Some(claim) =
                     handovers.context.host.session_claim(id).filter(|_| !is_known || !self.was_offered)
                 {
-                    let offer = handovers.context.number();
-                    let holding = HandoverMessage::Holding { id: id.into(), offer, claim };
-                    handovers.context.send(&self.owner, &holding);
+                    handovers.context.send_offer(&self.owner, id, claim);
                 }
                 handovers.fences.await_own_publishes_received().await;
                 SessionSendStepOutcome::Done

@@ -216,8 +216,7 @@ impl Handovers {
         }
         SessionEvent::emit(id, || SessionChange::Claimed { by: claim.owner.clone() });
         if own >= claim.value.discard_below {
-            let offer = HandoverMessage::Holding { id: id.into(), offer: self.context.number(), claim: own };
-            self.context.send(&claim.owner, &offer);
+            self.context.send_offer(&claim.owner, id, own);
         }
         self.begin_session_send(id);
     }
@@ -316,7 +315,7 @@ impl Handovers {
                         .owner_elsewhere(&id)
                         .is_some_and(|it| it.owner == *from && !it.discards(claim)) =>
             {
-                self.context.send(from, &HandoverMessage::Holding { id, offer: self.context.number(), claim })
+                self.context.send_offer(from, &id, claim)
             }
             // A node that has the session offers it when the claim arrives, or has already done so. If the session ends
             // because of the claim, the departure task answers.

@@ -6,7 +6,6 @@ use std::time::Instant;
 use rumormq_custody::Verdict;
 use rumormq_custody::event::{SessionChange, SessionEvent};
 use rumormq_gossip::{Stamp, Written};
-use rumormq_wire::handover::HandoverMessage;
 use tokio::sync::watch;
 
 use super::Handovers;
@@ -140,9 +139,7 @@ impl Handovers {
             && self.begin_session_send(id)
             && !claim.discards(own)
         {
-            let offer = self.context.number();
-            let holding = HandoverMessage::Holding { id: id.into(), offer, claim: own };
-            self.context.send(&claim.owner, &holding);
+            self.context.send_offer(&claim.owner, id, own);
         }
     }
 }

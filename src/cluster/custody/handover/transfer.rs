@@ -159,7 +159,7 @@ impl<'a> AcceptedOffer<'a> {
                 }
                 Ok(_) => return Err(SessionFetchFailure::Gone),
                 Err(_)
-                    if deadline.has_passed(self.handovers, [&self.holder.node])
+                    if deadline.has_passed(self.handovers, Some(&self.holder.node))
                         || !self.handovers.context.has_way_to(&self.holder.node) =>
                 {
                     return Err(SessionFetchFailure::Silent);
