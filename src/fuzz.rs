@@ -4,11 +4,11 @@
 use std::time::Instant;
 
 use postcard::from_bytes;
+use rumormq_custody::HandoverMessage;
 use rumormq_gossip::Message;
 use rumormq_network::protocol::LinkHello;
 use rumormq_wire::forward::{self, ForwardAck, ForwardSkip};
 use rumormq_wire::frame::LinkFrame;
-use rumormq_wire::handover::HandoverMessage;
 use rumormq_wire::{GroupRebalanceMessage, SharedDeliveryReport, relay};
 
 /// A function with its name. The folder `fuzz/corpus` has one of this name.

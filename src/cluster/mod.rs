@@ -35,7 +35,6 @@ use rumormq_network::{ClusterTransport, Network};
 pub use config::ClusterConfig;
 pub use context::ClusterContext;
 use custody::catch_all::CatchAllRoutes;
-use custody::fences::InFlightPublishFences;
 use custody::founding::ClusterAge;
 use custody::handover::Handovers;
 use custody::heirs::EndedOriginForwarder;
@@ -72,8 +71,6 @@ pub struct Cluster {
     pub readers: Arc<CatchUpReaders>,
     /// Makes origins keep the messages that sessions which have moved off this node have still to fetch.
     pub pins: Arc<MovedSessionPins>,
-    /// Waits for publishes that are on their way.
-    pub fences: Arc<InFlightPublishFences>,
     heirs: Arc<EndedOriginForwarder>,
     /// Sends this node's replica to its keeper, and holds the replicas of other nodes.
     pub replicas: Arc<Replicas>,
@@ -106,7 +103,6 @@ impl Cluster {
             ));
             let shared = Arc::new(SharedMessageStore::new(context.clone()));
             let requests = Arc::new(InterNodeRequests::new(context.clone(), transport.clone()));
-            let fences = Arc::new(InFlightPublishFences::new(context.clone(), streams.clone(), sets.clone()));
             let pins = Arc::new(MovedSessionPins::new(context.clone(), streams.clone(), sets.clone()));
             let readers =
                 Arc::new(CatchUpReaders::new(context.clone(), streams.clone(), sets.clone(), pins.clone()));
@@ -121,7 +117,6 @@ impl Cluster {
                 context.clone(),
                 streams.clone(),
                 sets.clone(),
-                fences.clone(),
                 pins.clone(),
                 readers.clone(),
             ));
@@ -149,7 +144,6 @@ impl Cluster {
                 requests,
                 readers,
                 pins,
-                fences,
                 heirs,
                 handovers,
                 replicas,

@@ -18,7 +18,7 @@
 //! | part | belongs to | decides |
 //! |---|---|---|
 //! | [`Verdicts`] | a process | whether another node is alive, dead or unknown |
-//! | [`SessionSearch`] | a claimed session | which nodes its new owner waits for, and whose copy it takes |
+//! | [`Moves`] | a node | each step of the sessions that move to it or from it, with their fences and merges |
 //! | [`SessionCatchUpPositions`] | a session | in which streams it is behind, and which publishes it takes |
 //! | [`MissedMessageReader`] | a node, for each origin | whom it asks for which sessions, and when |
 //! | [`StreamRetentionPins`] | a node | what origins have to keep of their streams to it |
@@ -48,6 +48,7 @@ mod keeper;
 mod last_replica;
 mod life;
 mod liveness;
+mod moves;
 pub mod open_turns;
 mod parting;
 mod patience;
@@ -59,7 +60,6 @@ mod replica;
 mod returning;
 mod rounds;
 pub mod saver;
-mod search;
 mod successors;
 #[cfg(test)]
 mod tests;
@@ -80,6 +80,7 @@ pub use life::{LifecycleStep, LifecycleTimeouts, NodeLifecycle, NodePhase, Recov
 pub use liveness::{
     ProcessSuspension, SignsOfLife, SuspensionDetector, Verdict, Verdicts, WaitAfterSuspension,
 };
+pub use moves::*;
 pub use parting::{DepartedNodeTakeover, ReplicationWaitOnStop};
 pub use patience::ProgressDeadline;
 pub use positions::{
@@ -96,9 +97,6 @@ pub use replica::{
 };
 pub use returning::RecoveryStage;
 pub use rounds::{QuestionPath, QuestionRoundPauseRange, QuestionRoundStep, RoundAnswers, Rounds};
-pub use search::{
-    SessionOffer, SessionSearch, SessionSearchGoal, SessionSearchStep, SessionSearchTimes, SessionSearchView,
-};
 pub use successors::UnneededRoundsByOrigin;
 pub use wills::{HeldWill, WillNews, WillWatch};
 

@@ -215,8 +215,9 @@ pub type PublishedWill = (u64, Box<str>, Stamp);
 
 #[cfg(test)]
 mod tests {
+    use rumormq_custody::{HandoverMessage, SessionOfferMessage};
+
     use super::*;
-    use crate::handover::HandoverMessage;
 
     #[test]
     fn pieces_and_their_answers_keep_their_bytes() {
@@ -230,6 +231,42 @@ mod tests {
             assert_eq!(ReplicaMessage::read(&written[..written.len() - 1]), None);
             let padded = [written, &[0; 16]].concat();
             assert!(postcard::from_bytes::<HandoverMessage>(&padded).is_err(), "a handover has its number");
+        }
+    }
+
+    /// Version 4 of the protocol writes these bytes. Later steps and messages are added at the end.
+    #[test]
+    fn messages_of_version_4_are_what_they_were() {
+        let id: Box<str> = "c".into();
+        let session = |step| HandoverMessage::Session { id: "c".into(), offer: 300, step };
+        for (message, written) in [
+            (HandoverMessage::Holding { id: id.clone(), offer: 300, claim: Stamp(5) }, "000163ac0205"),
+            (HandoverMessage::Ask { id: id.clone() }, "010163"),
+            (HandoverMessage::Nothing { id }, "020163"),
+            (session(SessionOfferMessage::Take { complete: true }), "030163ac020001"),
+            (session(SessionOfferMessage::Installed), "030163ac0203"),
+            (session(SessionOfferMessage::Gone), "030163ac0204"),
+            (session(SessionOfferMessage::Declined), "030163ac0205"),
+            (
+                session(SessionOfferMessage::NumberedPiece { number: 7, bytes: vec![1, 2], last: true }),
+                "030163ac02060702010201",
+            ),
+            (
+                session(SessionOfferMessage::ShipAfter { sequence: 4, routes: 5, next_from: 6 }),
+                "030163ac0207040506",
+            ),
+            (HandoverMessage::Fence { token: 6 }, "0406"),
+            (HandoverMessage::Fenced { token: 6, sequence: 7 }, "050607"),
+            (
+                HandoverMessage::FencedAfter { token: 6, sequence: 7, publishes: 8, unused: vec![] },
+                "0906070800",
+            ),
+            (HandoverMessage::NotNeeded { pins: vec![] }, "0e00"),
+        ] {
+            let bytes = postcard::to_vec(&message).unwrap();
+            let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+            assert!(hex.starts_with(written), "{message:?} is written as {hex}");
+            assert_eq!(postcard::from_bytes(&bytes[..written.len() / 2]), Ok(message));
         }
     }
 }

@@ -11,7 +11,6 @@ pub mod custody;
 pub mod forward;
 pub mod frame;
 pub mod gossip;
-pub mod handover;
 pub mod held;
 pub mod kind;
 mod letters;

@@ -116,6 +116,8 @@ pub struct ClientState {
     pub(super) save_state: Option<Box<SessionSaveState>>,
     /// Set while some output to the client is held back until the changes that caused it are saved.
     pub(super) gated: Option<Box<OutputAwaitingSave>>,
+    /// Dropped when the client is owed no acknowledgement any more. A departing session waits for that.
+    pub(super) confirmation_watcher: Option<Box<tokio::sync::oneshot::Sender<()>>>,
     woken: Option<Box<sleeper::UnpackedSessionMarker>>,
 }
 
@@ -230,6 +232,7 @@ impl ClientState {
             tap: None,
             save_state: None,
             gated: None,
+            confirmation_watcher: None,
             woken: None,
         }
     }

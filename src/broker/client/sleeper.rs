@@ -224,6 +224,7 @@ impl ClientState {
             touched: false,
             postponed: false,
             pending_subscribes: 0,
+            confirmation_watcher: None,
             written: 0,
             epoch: 1..,
             woken: _,

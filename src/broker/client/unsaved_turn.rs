@@ -171,6 +171,9 @@ impl WaitingPublisher for Client {
         for receipt in receipts {
             state.session.confirm(AckSlot(receipt.slot));
         }
+        if state.confirmation_watcher.is_some() && state.session.owed_ack_count() == 0 {
+            state.confirmation_watcher = None;
+        }
         state.hold_pubrec_until_saved();
         drop(state);
         self.flush_uncounted(now);

@@ -106,7 +106,7 @@ impl MissedRetainedResender {
         let unfenced =
             Vec::from_iter(steps.unfenced.extract_if(.., |origin, _| !steps.fences.contains_key(origin)));
         for (origin, lapses) in unfenced {
-            steps.fences.insert(origin.clone(), (cluster.fences.await_publishes_of(origin), lapses));
+            steps.fences.insert(origin.clone(), (cluster.handovers.await_publishes_of(origin), lapses));
         }
         self.resend_after_late_publishes(cluster, batch);
     }

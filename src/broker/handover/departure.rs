@@ -15,6 +15,7 @@ use rumormq_storage::backlog::{
     BacklogReceiver, BacklogRemovalReason, BlockRef, CountedPublishIds, LossReason, MessageRun,
     NoLongerOwedReason,
 };
+use tokio::sync::oneshot;
 
 use crate::broker::client::Client;
 use crate::broker::context::{BrokerContext, FlushAndMetricsBatch};
@@ -147,8 +148,10 @@ impl DepartingSessionHandle for DepartingSession {
         self.client.lock().record.unshared_filters()
     }
 
-    fn are_publishes_confirmed(&self) -> bool {
-        self.client.lock().session.owed_ack_count() == 0 && !self.client.awaits_former.load(Ordering::Acquire)
+    fn publishes_confirmed(&self) -> oneshot::Receiver<()> {
+        let ((watcher, confirmed), mut state) = (oneshot::channel(), self.client.lock());
+        state.confirmation_watcher = (state.session.owed_ack_count() > 0).then(|| Box::new(watcher));
+        confirmed
     }
 
     fn claim(&self) -> u64 {

@@ -25,13 +25,12 @@ use rumormq_wire::node_name_hash;
 use crate::cluster::config::ClusterConfig;
 use crate::cluster::host::Host;
 use crate::cluster::observe::{ClusterCounters, ClusterEventLog, LongWork};
-pub(super) use sending::MOVING_SESSION_BYTES_MAX;
 
 /// How many questions of other nodes are answered at the same time. Further questions are ignored.
 const CONCURRENT_PEER_REQUESTS_MAX: usize = 4096;
 
 /// The extra time that a step of a session's move may spend in the buffers of a slow network, such as a busy WAN link.
-pub(super) const SESSION_MOVE_EXTRA_TIMEOUT: Duration = Duration::from_secs(15);
+const SESSION_MOVE_EXTRA_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// How long a node that the cluster had forgotten counts as recently back. During this time it merges the sessions that
 /// other nodes had taken over.

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_custody::HandoverMessage;
+use rumormq_gossip::IncarnationId;
 use rumormq_machine::clock;
 use rumormq_wire::custody::{CUSTODY_MESSAGE_TAG, CustodyMessage};
 use rumormq_wire::forward::append_small_frame;
-use rumormq_wire::handover::{HandoverMessage, SessionOfferMessage};
 use rumormq_wire::kind;
 use serde::Serialize;
 
@@ -18,9 +18,6 @@ const SESSION_PIECE_BYTES_MAX: usize = 256 << 10;
 const SLOW_PATH_PIECE_BYTES: usize = 2 << 10;
 /// On such a path, pieces double while they are confirmed within this time and a round trip.
 const SLOW_PATH_PIECE_TIME: Duration = Duration::from_millis(250);
-/// The maximum size of a moving session in bytes. A larger one exceeds the limits of this cluster's nodes and is not
-/// accepted.
-pub(in crate::cluster) const MOVING_SESSION_BYTES_MAX: usize = 256 << 20;
 
 impl ClusterContext {
     /// Sends bytes in at least one piece, no faster than the link can send them. `message` creates the message for a
@@ -69,9 +66,7 @@ impl ClusterContext {
             peer.send(to, |out| append_small_frame(out, kind::HANDOVER, message));
         }
     }
-}
 
-impl ClusterContext {
     /// Sends a message of the custody protocol (replicas and takeovers) once, if `to` has a path and a compatible
     /// version.
     pub(in crate::cluster) fn tell(&self, to: &IncarnationId, message: &CustodyMessage) {
@@ -83,15 +78,5 @@ impl ClusterContext {
     /// Sends a message of the custody protocol (replicas and takeovers) to all peers.
     pub(crate) fn tell_all(&self, message: &CustodyMessage) {
         self.peers.all().iter().filter_map(|peer| peer.destination()).for_each(|to| self.tell(&to, message));
-    }
-
-    /// Offers a node client `id`'s session, which is here with this claim. Each offer has a new number.
-    pub(in crate::cluster) fn send_offer(&self, to: &IncarnationId, id: &str, claim: Stamp) {
-        self.send(to, &HandoverMessage::Holding { id: id.into(), offer: self.number(), claim });
-    }
-
-    /// Sends one message about the move of client `id`'s session. `offer` identifies the attempt.
-    pub(crate) fn send_step(&self, to: &IncarnationId, id: &str, offer: u64, step: SessionOfferMessage) {
-        self.send(to, &HandoverMessage::Session { id: id.into(), offer, step });
     }
 }

@@ -1,6 +1,6 @@
 //! Gives the [`Verdicts`] on other nodes the signs of life that the network has.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rumormq_custody::{SignsOfLife, Verdict};
 use rumormq_gossip::{Incarnation, IncarnationId, MemberState, NodeName};
@@ -54,6 +54,11 @@ impl ClusterContext {
     /// Returns whether this process has run for long enough to have heard each member that it can reach.
     pub(in crate::cluster) fn has_listened(&self) -> bool {
         self.verdicts.lock().has_listened(clock::now())
+    }
+
+    /// Returns when a verdict may next change although no sign of life does.
+    pub(in crate::cluster) fn verdicts_valid_until(&self) -> Option<Instant> {
+        self.verdicts.lock().poll_timeout(clock::now())
     }
 
     /// Notes that this process runs. A gap between two calls counts as a suspension.

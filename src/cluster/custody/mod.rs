@@ -13,12 +13,10 @@
 //! | `heirs` | `EndedOriginForwarder` | delivers the streams of origins that have ended |
 //! | `readers` | `CatchUpReaders` | fetches the messages that moved sessions have missed |
 //! | `pins` | `MovedSessionPins` | makes origins keep the messages that moved sessions have still to fetch |
-//! | `fences` | `InFlightPublishFences` | waits for publishes that are on their way |
 //! | `catch_all` | `CatchAllRoutes` | keeps publishes for members whose routes no peer can tell |
 //! | `founding` | `ClusterAge` | notices that the node has served outside its cluster |
 
 pub(super) mod catch_all;
-pub(super) mod fences;
 pub(super) mod founding;
 pub mod handover;
 pub(super) mod heirs;

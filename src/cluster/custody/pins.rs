@@ -12,17 +12,16 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use rumormq_custody::{
-    FinishedCatchUpRange, SessionCatchUpRange, SessionStreamPosition, StreamRetentionPin,
-    StreamRetentionPinId,
+    FencedOrigin, FinishedCatchUpRange, HandoverMessage, STREAM_PINS_PER_REQUEST_MAX, SessionCatchUpRange,
+    SessionStreamPosition, StreamRetentionPin, StreamRetentionPinId,
 };
 use rumormq_gossip::{Incarnation, IncarnationId};
 use rumormq_machine::clock;
 use rumormq_machine::wakeups::next_waiting_tick;
 use rumormq_mqtt::topic::{SubscriptionFilter, TopicFilter};
-use rumormq_wire::handover::{HandoverMessage, STREAM_PINS_PER_REQUEST_MAX};
+use rumormq_wire::origin_id_of;
 
 use crate::cluster::context::ClusterContext;
-use crate::cluster::custody::fences::InFlightPublishWaitResult;
 use crate::cluster::delivery::forward::ForwardStreams;
 use crate::cluster::host::{DepartingSessionHandle, SessionPortion};
 use crate::cluster::sets::ReplicatedSets;
@@ -155,20 +154,28 @@ impl MovedSessionPins {
     }
 
     /// Takes a snapshot of a session that moves to `owner`. Later publishes are not in it, so the session's position is
-    /// pinned in each stream of which it may lack messages: the origin keeps what follows. Returns the snapshot and the
-    /// pins.
+    /// pinned in each stream of which it may lack messages: the origin keeps what follows. `passed` are the origins whose
+    /// publishes have arrived, and `own_publishes` is this node's count when it knew the owner's routes. Returns the
+    /// snapshot and the pins.
     pub(in crate::cluster) fn freeze(
         &self,
         client: &str,
         session: &dyn DepartingSessionHandle,
-        fence: InFlightPublishWaitResult,
+        (passed, own_publishes): (&[FencedOrigin], u64),
         portion: SessionPortion,
         owner: &IncarnationId,
     ) -> Option<(Vec<u8>, Vec<StreamRetentionPinId>)> {
         let (present, me, behind) = (self.sets.origins.possible(), self.streams.number(), session.behind());
-        let open = fence.missing.iter().chain(&behind);
-        let open: BTreeMap<&IncarnationId, u64> =
-            open.filter_map(|origin| Some((present.get(origin)?, *origin))).collect();
+        let mut reached = Vec::from_iter(passed.iter().map(|(origin, count)| (origin_id_of(origin), *count)));
+        let mut open = BTreeMap::new();
+        for (number, origin) in &present {
+            // Before a merge, an origin may pass without knowing the owner's routes, and go on sending only to this node.
+            let has_passed = portion == SessionPortion::Whole && passed.iter().any(|it| it.0 == *origin);
+            if behind.contains(number) || !has_passed {
+                open.insert(origin, *number);
+            }
+        }
+        reached.push((me, own_publishes));
         // If the session still lacks messages of this node's own publishers, pin this node's stream to itself, too.
         let kept =
             self.context.peers.find(self.context.name_of_node()).map_or(0, |it| it.last_forward_sequence());
@@ -183,7 +190,7 @@ impl MovedSessionPins {
             filters: session.filters(),
             after: positions.chain(kept).collect(),
         };
-        let state = session.state(&mut own, &fence.received, portion, self.context.is_far(&owner.name))?;
+        let state = session.state(&mut own, &reached, portion, self.context.is_far(&owner.name))?;
         let (mut floors, claim) = (self.streams.lock_retention_pins(), own.claim);
         self.context.activity.note();
         let pins = own.after.into_iter().map(|(origin, position)| {

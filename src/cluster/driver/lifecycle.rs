@@ -12,6 +12,7 @@ use rumormq_wire::NODE_STATUS_KEY;
 use rumormq_wire::gossip::{ACCESS_CONTROL_SET, RETAINED_SET, SITE_LOCAL_RETAINED_SET};
 
 use crate::cluster::Cluster;
+use crate::cluster::custody::handover::run_session_moves;
 use crate::cluster::custody::readers::run_session_catch_up;
 use crate::cluster::custody::replicas::{
     fetch_blocks, release_ended_nodes_messages, run_block_garbage_collection, watch_for_process_suspension,
@@ -41,8 +42,8 @@ impl Cluster {
         self.transport.spawn(self.clone().run_clock_sync());
         self.transport.spawn(tick::run(self.clone()));
         let replicas = self.replicas.clone();
-        self.transport
-            .spawn(self.handovers.clone().run(Arc::new(move |replica| replicas.is_judged(replica))));
+        let is_judged = Arc::new(move |replica| replicas.is_judged(replica));
+        self.transport.spawn(run_session_moves(self.handovers.clone(), is_judged));
         self.transport.spawn(run_session_catch_up(self.readers.clone()));
         self.transport.spawn(release_ended_nodes_messages(self.replicas.clone()));
         self.transport.spawn(self.streams.clone().load_runs());

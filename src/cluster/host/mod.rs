@@ -16,6 +16,7 @@ pub use readers::{CatchUpHost, CatchUpReply};
 pub use replicas::{ReplicaHost, ReplicatedSession};
 use rumormq_access::SessionUser;
 use rumormq_custody::SessionCatchUpRange;
+pub use rumormq_custody::{ClaimPurpose, ClientSessionAwareness, MergedSessionPart, SessionPortion};
 use rumormq_gossip::{Entry, IncarnationId, Stamp};
 use rumormq_machine::clock;
 use rumormq_mqtt::message::{
@@ -186,50 +187,6 @@ pub struct HybridTime {
     pub stamp_ms: u64,
 }
 
-/// The part of a stale session that was merged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MergedSessionPart {
-    /// The subscriptions and the messages were merged.
-    All,
-    /// Only the subscriptions were merged. Their messages go to the older session until all nodes know the new routes.
-    Subscriptions {
-        /// The sequence number of the last new route in the set of routes.
-        routed_by: u64,
-    },
-}
-
-/// Whether a client knows of its session on this node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClientSessionAwareness {
-    /// The client knows of the session, because it has used it or has been connected for some time.
-    Known,
-    /// The client is connected, but may not have received its CONNACK yet.
-    Recent,
-    /// The client's connection may have ended before CONNACK arrived. The client may know only an older session on
-    /// another node.
-    Unknown,
-}
-
-/// The reason why another node claims a session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClaimPurpose {
-    /// The client has connected to the claiming node, to resume its session.
-    Resume,
-    /// The client has not reconnected. The claiming node keeps the session until it does.
-    Keep,
-    /// The client has started a new session, or its session has ended.
-    Discard,
-}
-
-/// The part of a session that another node gets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SessionPortion {
-    /// The complete session.
-    Whole,
-    /// The part that a newer session lacks: subscriptions, and messages that the client may not have.
-    StaleSession,
-}
-
 /// A session that is kept until another node has it.
 pub trait DepartingSessionHandle: Send + Sync {
     /// Returns the session's encoded subscriptions, which the new owner needs before the snapshot.
@@ -241,8 +198,8 @@ pub trait DepartingSessionHandle: Send + Sync {
     /// Returns the origins from which the session has yet to fetch missed messages.
     fn behind(&self) -> BTreeSet<u64>;
 
-    /// Returns whether none of the client's publishes still waits for other nodes.
-    fn are_publishes_confirmed(&self) -> bool;
+    /// Returns a channel that is closed when none of the client's publishes waits for other nodes any more.
+    fn publishes_confirmed(&self) -> oneshot::Receiver<()>;
 
     /// Returns the stamp of the claim with which this node has the session.
     fn claim(&self) -> u64;

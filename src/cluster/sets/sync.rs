@@ -17,6 +17,11 @@ impl ReplicatedSets {
         replication.node.is_member(incarnation_id) && replication.knows_routes(incarnation_id, routes)
     }
 
+    /// Returns how far a member has acknowledged this node's changes of a set.
+    pub(in crate::cluster) fn acknowledged_by(&self, set: SetId, member: &IncarnationId) -> u64 {
+        self.node().acknowledged_by(set, member)
+    }
+
     /// Returns the starts of a node whose routes this node has.
     pub(in crate::cluster) fn incarnations_with_routes(
         &self,

@@ -100,6 +100,13 @@ impl Verdicts {
         now >= self.started + self.detection && !self.was_suspended(now)
     }
 
+    /// Returns when a verdict may next change although no sign of life does.
+    pub fn poll_timeout(&self, now: Instant) -> Option<Instant> {
+        let listened = [Some(self.started), self.resumed].into_iter().flatten().map(|at| at + self.detection);
+        let without_path = self.silent.values().map(|since| *since + DEAD_WITHOUT_PATH_AFTER);
+        listened.chain(without_path).filter(|at| *at > now).min()
+    }
+
     fn has_missed_beat(&self, now: Instant) -> bool {
         self.beat.is_some_and(|at| now > at + PROCESS_SUSPENSION_THRESHOLD)
     }

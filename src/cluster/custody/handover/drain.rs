@@ -6,10 +6,10 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
+use rumormq_custody::HandoverMessage;
 use rumormq_gossip::IncarnationId;
 use rumormq_machine::clock;
 use rumormq_machine::wakeups::wait_while;
-use rumormq_wire::handover::HandoverMessage;
 
 use super::Handovers;
 
@@ -63,11 +63,30 @@ impl Handovers {
         self.context.send(&to.incarnation_id, &HandoverMessage::Adopt { id: id.into() });
     }
 
+    /// Takes a session from a node that is about to leave. Nothing happens if a reachable node has claimed the session
+    /// since. If the client connects elsewhere at this moment, that claim is later.
+    pub(super) fn adopt(&self, from: &IncarnationId, id: &str) {
+        let is_free = self
+            .sets
+            .session_owner(id)
+            .is_none_or(|claim| claim.owner == *from || !self.context.has_way_to(&claim.owner));
+        if is_free && self.context.host.session_claim(id).is_none() {
+            self.fetch_from(from, id);
+        }
+    }
+
+    /// Fetches a session for which no client has connected here.
+    pub(super) fn fetch_from(&self, holder: &IncarnationId, id: &str) {
+        self.fetch(id, None, false, Some(holder.clone()), || {
+            self.sets.write_adoption_claim(id, clock::now())
+        });
+    }
+
     /// Returns whether a session is on its way from or to another node that can be reached.
     pub(in crate::cluster) fn has_moves(&self) -> bool {
         let departs =
             |id: &str| self.sets.owner_elsewhere(id).is_some_and(|it| self.context.answers(&it.owner));
-        self.departing().iter().any(|id| departs(id)) || !self.arrivals.is_empty()
+        self.departing().iter().any(|id| departs(id)) || self.moves().has_fetches()
     }
 
     /// Returns whether sessions are still moving to `asker`, a restarted node that asks in rounds. After its first

@@ -1,19 +1,70 @@
-//! Finds a session in a replica when the session's node is dead.
+//! Tells a search who may have a session, and finds it in a replica when its node is dead.
 
 use std::sync::Arc;
 
-use rumormq_custody::ReplicaNumber;
+use rumormq_custody::{ReplicaNumber, SearchedNode, SessionSearchGoal, SessionSearchView, Verdict};
 use rumormq_gossip::IncarnationId;
+use rumormq_network::Standing;
+use rumormq_wire::gossip::SESSION_CLAIMS_SET;
 
 use super::Handovers;
 use super::drain::preferred_node;
-use crate::cluster::host::ReplicatedSession;
+use crate::cluster::host::{ClientSessionAwareness, ReplicatedSession};
 
 /// A callback that returns whether a replica was compared with the state that its node has found on disk after a
 /// restart.
 pub type IsJudged = Arc<dyn Fn(ReplicaNumber) -> bool + Send + Sync>;
 
 impl Handovers {
+    /// Returns the state of these holders of a session and of the members. `sequence` is that of this node's claim.
+    pub(super) fn search_view(
+        &self,
+        id: &str,
+        goal: SessionSearchGoal,
+        mut holders: Vec<IncarnationId>,
+        sequence: u64,
+    ) -> SessionSearchView {
+        let (context, roster) = (&self.context, self.context.roster());
+        let is_revived = goal != SessionSearchGoal::Discarded && self.revive(id);
+        let describe = |start: &IncarnationId, stand_ins| {
+            // Other sites and stopping nodes do not acknowledge claims.
+            let has_claim = context.is_far(&start.name)
+                || roster.standing(&start.name) == Some(Standing::Stopped)
+                || self.sets.acknowledged_by(SESSION_CLAIMS_SET, start) >= sequence;
+            SearchedNode { verdict: context.verdict(start), has_claim, stand_ins }
+        };
+        let mut view = SessionSearchView { is_revived, ..SessionSearchView::default() };
+        while let Some(start) = holders.pop() {
+            let node = describe(&start, self.stand_ins(id, &start));
+            let is_new = |it: &&IncarnationId| node.verdict == Verdict::Dead && !view.nodes.contains_key(*it);
+            holders.extend(node.stand_ins.iter().filter(is_new).filter(|it| **it != start).cloned());
+            view.nodes.insert(start, node);
+        }
+        let has_listened = context.has_listened();
+        for member in context.last_starts() {
+            let is_unheard = !has_listened || roster.standing(&member.name) == Some(Standing::Arriving);
+            if is_unheard || goal == SessionSearchGoal::Known {
+                let node = view.nodes.entry(member.clone()).or_insert_with(|| describe(&member, Vec::new()));
+                view.may_lack_claims |= is_unheard && !node.has_claim && node.verdict != Verdict::Dead;
+                view.members.push(member);
+            }
+        }
+        let is_known = || context.host.client_awareness(id) == ClientSessionAwareness::Known;
+        view.own_claim =
+            context.host.session_claim(id).filter(|own| own.0 < u64::MAX && is_known()).unwrap_or_default();
+        view
+    }
+
+    /// Returns the other nodes that answer for a holder of a session when that holder is dead.
+    fn stand_ins(&self, id: &str, start: &IncarnationId) -> Vec<IncarnationId> {
+        // A node that has just started may not know the keeper. A replica here then names the keepers that have passed it on.
+        let replicas = self.context.host.replicated(id).into_iter();
+        let passers = replicas.flat_map(|it| it.nodes.into_iter().skip_while(|node| node != start).skip(1));
+        let later = self.context.roster().last_start(&start.name).filter(|it| it > start);
+        let all = passers.chain(later).chain(self.keeper_of(start));
+        all.filter(|it| *it != self.context.me()).collect()
+    }
+
     /// Continues a session from its replica if its node is dead, or merges the replica into the session here. Returns
     /// whether it has.
     pub(in crate::cluster) fn revive(&self, client: &str) -> bool {

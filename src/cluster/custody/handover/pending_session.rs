@@ -1,15 +1,19 @@
 //! Connections that wait for their sessions, which come from other nodes.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use rumormq_custody::Verdict;
 use rumormq_custody::event::{SessionChange, SessionEvent};
-use rumormq_gossip::{Stamp, Written};
-use tokio::sync::watch;
+use rumormq_custody::{FetchClaim, SessionSearchGoal, SessionSearchTimes, Verdict};
+use rumormq_gossip::{IncarnationId, Stamp, Written};
+use rumormq_machine::clock;
+use tokio::sync::oneshot;
 
 use super::Handovers;
 use crate::cluster::sets::{Claim, OwnClaimResult, RequestedSessionKind};
+
+/// The first pause before the question for a session is repeated. Two round trips are added.
+const SESSION_QUESTION_REPEAT_AFTER: Duration = Duration::from_millis(50);
 
 /// The error for a connection whose client has opened a newer one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,14 +24,14 @@ pub struct PendingSession {
     handovers: Arc<Handovers>,
     id: Box<str>,
     waiter: u64,
-    finished: watch::Receiver<bool>,
+    finished: oneshot::Receiver<()>,
 }
 
 impl PendingSession {
     /// Waits until the session is here, or until this node stops looking for it.
     pub async fn wait(&mut self) -> Result<(), ConnectionSuperseded> {
-        let _ = self.finished.wait_for(|finished| *finished).await;
-        let is_last = self.handovers.arrivals.is_last(&self.id, self.waiter);
+        let _ = (&mut self.finished).await;
+        let is_last = self.handovers.moves().is_last_waiter(&self.id, self.waiter);
         match is_last && self.handovers.sets.owner_elsewhere(&self.id).is_none() {
             true => Ok(()),
             false => Err(ConnectionSuperseded),
@@ -37,12 +41,13 @@ impl PendingSession {
 
 impl Drop for PendingSession {
     fn drop(&mut self) {
-        self.handovers.forget_unawaited_fetch(&self.id, Some(self.waiter));
+        self.handovers.waiters.lock().remove(&self.waiter);
+        self.handovers.change(|moves| moves.handle_waiter_gone(&self.id, self.waiter));
     }
 }
 
 impl Handovers {
-    /// Returns a future for the permit to [ask for a session](Cluster::ask_for_session), if another node of this site
+    /// Returns a future for the permit to [ask for a session](Handovers::ask_for_session), if another node of this site
     /// owns it. A move over a WAN link needs no permit: it mostly waits, and would hold one for long.
     pub fn move_permit(
         self: &Arc<Self>,
@@ -52,7 +57,7 @@ impl Handovers {
         let (handovers, is_near) = (self.clone(), !self.context.is_far(&owner.name));
         let delay =
             move || handovers.context.peers.find(&owner.name).map(|it| it.delay()).unwrap_or_default();
-        is_near.then(|| self.moves.clone().acquire(delay))
+        is_near.then(|| self.permits.clone().acquire(delay))
     }
 
     /// Fetches a client's session from any node, for a connection that resumes it. With `discard`, only the end of the
@@ -69,7 +74,7 @@ impl Handovers {
         let is_alone = !context.peers.all().iter().any(|peer| peer.is_reachable())
             && context.last_starts().iter().all(|it| context.verdict(it) == Verdict::Dead);
         let is_here = || {
-            self.arrivals.claim(id).is_none()
+            self.fetch_claim(id).is_none()
                 && self.sets.session_owner(id).is_some_and(|claim| claim.owner == context.me())
                 && context.host.session_claim(id).is_some()
         };
@@ -84,7 +89,8 @@ impl Handovers {
         }
         let is_elsewhere =
             || self.sets.owner_elsewhere(id).is_some_and(|claim| context.has_way_to(&claim.owner));
-        if discard && !self.arrivals.is_awaited(id) && !is_elsewhere() {
+        let is_awaited = || self.moves().is_awaited(id);
+        if discard && !is_awaited() && !is_elsewhere() {
             return None;
         }
         let waiter = context.number();
@@ -95,15 +101,39 @@ impl Handovers {
         let mut nodes = replicas.into_iter().filter_map(|replicated| replicated.nodes.into_iter().next());
         let holder =
             nodes.find(|it| self.sets.last_claim(id).0 == 0 || context.verdict(it) == Verdict::Unknown);
-        let finished = self.begin_session_fetch(
-            id,
-            Some(waiter),
-            discard,
-            holder.filter(|it| *it != self.context.me()),
-            claim,
-            now,
-        );
+        let (wake, finished) = oneshot::channel();
+        self.waiters.lock().insert(waiter, wake);
+        self.fetch(id, Some(waiter), discard, holder.filter(|it| *it != context.me()), claim);
         Some(PendingSession { handovers: self.clone(), id: id.into(), waiter, finished })
+    }
+
+    /// Claims a session and begins to fetch it, unless that has already begun. `holder` is asked for it if no other
+    /// node has claimed it.
+    pub(super) fn fetch(
+        &self,
+        id: &str,
+        waiter: Option<u64>,
+        discards: bool,
+        holder: Option<IncarnationId>,
+        claim: impl FnOnce() -> Written,
+    ) {
+        let Some(number) = self.change(|moves| moves.handle_wanted(id, waiter)) else { return };
+        let (Written { seq, stamp, replaced }, context) = (claim(), &self.context);
+        let goal = match () {
+            () if discards => SessionSearchGoal::Discarded,
+            () if replaced.is_some() || holder.is_some() => SessionSearchGoal::Known,
+            () => SessionSearchGoal::Possible,
+        };
+        let former = replaced.map(|winner| winner.replica).filter(|it| *it != context.me()).or(holder);
+        // A new session does not wait until the old one has ended in another site.
+        let former = former.filter(|it| !discards || context.is_awaited(&it.name));
+        let round_trip = former.as_ref().map(|it| context.round_trip_to(it)).unwrap_or_default();
+        let times = SessionSearchTimes {
+            repeat: SESSION_QUESTION_REPEAT_AFTER + 2 * round_trip,
+            patience: context.session_move_timeout_with(former.as_ref()),
+        };
+        let claim = FetchClaim { stamp, sequence: seq, former, goal, times };
+        self.change(|moves| moves.handle_claimed(id, number, claim, clock::now()));
     }
 
     /// Makes this node the owner of a session that it has already, or that no other node needs to be asked for.
@@ -116,7 +146,9 @@ impl Handovers {
         now: Instant,
     ) -> OwnClaimResult {
         let (me, discard) = (self.context.me(), wanted.discard);
-        let fetched = self.arrivals.take_claim(id, discard);
+        let fetched = self.change(|moves| moves.handle_opened(id)).filter(|it| !discard || it.has_ended);
+        let fetched = fetched
+            .map(|it| OwnClaimResult { stamp: it.claim, expects_stale_session: it.expects_stale_session });
         let is_valid = |claimed: &OwnClaimResult| {
             let names_user = |it: &Claim| wanted.user.is_none() || it.value.user == wanted.user;
             claimed.stamp >= own
@@ -135,11 +167,13 @@ impl Handovers {
     /// here that was not when the claim arrived: the session is new, or this node has a replica of it, which the
     /// handover [continues](crate::cluster::host::ReplicaHost::revive).
     pub fn offer_to_owner(&self, id: &str, own: Stamp) {
-        if let Some(claim) = self.sets.owner_elsewhere(id)
-            && self.begin_session_send(id)
-            && !claim.discards(own)
-        {
-            self.context.send_offer(&claim.owner, id, own);
+        match self.sets.owner_elsewhere(id) {
+            Some(claim) => {
+                if self.contest(id) && !claim.discards(own) {
+                    self.send_offer(id, &claim.owner, own);
+                }
+            }
+            None => self.change(|moves| moves.handle_claim_change(id)),
         }
     }
 }

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
+use rumormq_custody::MOVING_SESSION_BYTES_MAX;
 use rumormq_gossip::IncarnationId;
 use rumormq_wire::custody::{CustodyMessage, ReplicaBatchPiece, ReplicaMessage};
 
 use super::Replicas;
-use crate::cluster::context::MOVING_SESSION_BYTES_MAX;
 
 /// The progress of the replicas that nodes send here.
 #[derive(Default)]

@@ -19,12 +19,13 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{IncarnationId, Stamp};
 
-use super::Verdict;
+use super::SessionOffer;
+use crate::Verdict;
 
-/// The search for one session. `handle_*` takes input. Call [`SessionSearch::poll`] after each input, and when the
-/// [`SessionSearchView`] may have changed.
+/// The search for one session. `handle_*` takes input. Call [`SessionSearch::poll`] after each input, when the
+/// [`SessionSearchView`] may have changed, and at [`SessionSearch::poll_timeout`].
 #[derive(Debug)]
-pub struct SessionSearch {
+pub(super) struct SessionSearch {
     goal: SessionSearchGoal,
     times: SessionSearchTimes,
     began: Instant,
@@ -54,38 +55,51 @@ pub struct SessionSearchTimes {
     pub patience: Duration,
 }
 
-/// A node's offer of a session.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SessionOffer {
-    /// The node that has the session.
-    pub node: IncarnationId,
-    /// The number of the offer on that node.
-    pub number: u64,
-    /// The claim with which that node has the session.
-    pub claim: Stamp,
+/// The state of the cluster, as far as a search depends on it.
+#[derive(Clone, Debug, Default)]
+pub struct SessionSearchView {
+    /// The holders, the stand-ins of the dead ones among them, and the `members`.
+    pub nodes: BTreeMap<IncarnationId, SearchedNode>,
+    /// The latest start of each other member. Only a search for a [known](SessionSearchGoal::Known) session needs them.
+    pub members: Vec<IncarnationId>,
+    /// Whether all members have acknowledged this node's claim, or have missed their time. The fetch fills this in.
+    pub is_claim_settled: bool,
+    /// Whether this node may lack the claims of a member that is not dead, and has not acknowledged this one.
+    pub may_lack_claims: bool,
+    /// The claim of the copy that this node has. Older offers are merged into that copy later.
+    pub own_claim: Stamp,
+    /// Whether this node has just continued the session from the replica of a dead node.
+    pub is_revived: bool,
 }
 
-/// The state of the cluster, as far as a search depends on it.
-pub trait SessionSearchView {
-    /// Returns the verdict on a start.
-    fn verdict(&self, start: &IncarnationId) -> Verdict;
-    /// Returns the other nodes that answer for a start when it is dead.
-    fn stand_ins(&self, start: &IncarnationId) -> Vec<IncarnationId>;
-    /// Returns the latest start of each other member.
-    fn members(&self) -> Vec<IncarnationId>;
-    /// Returns whether a member has acknowledged this node's claim, or is not expected to.
-    fn has_claim(&self, member: &IncarnationId) -> bool;
-    /// Returns whether all members have acknowledged this node's claim, or have missed their time.
-    fn is_claim_settled(&self) -> bool;
-    /// Returns whether this node may lack the claims of a member that is not dead, and has not acknowledged this one.
-    fn may_lack_claims(&self) -> bool;
-    /// Returns the claim of the copy that this node has. Older offers are merged into that copy later.
-    fn own_claim(&self) -> Stamp;
+/// Another node in a search.
+#[derive(Clone, Debug)]
+pub struct SearchedNode {
+    /// The verdict on the node.
+    pub verdict: Verdict,
+    /// Whether the node has acknowledged this node's claim, or is not expected to.
+    pub has_claim: bool,
+    /// The other nodes that answer for a holder when it is dead.
+    pub stand_ins: Vec<IncarnationId>,
+}
+
+impl SessionSearchView {
+    fn verdict(&self, start: &IncarnationId) -> Verdict {
+        self.nodes.get(start).map_or(Verdict::Unknown, |it| it.verdict)
+    }
+
+    fn has_claim(&self, start: &IncarnationId) -> bool {
+        self.nodes.get(start).is_some_and(|it| it.has_claim)
+    }
+
+    fn stand_ins(&self, start: &IncarnationId) -> &[IncarnationId] {
+        self.nodes.get(start).map_or(&[], |it| &it.stand_ins)
+    }
 }
 
 /// The next step of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SessionSearchStep {
+pub(super) enum SessionSearchStep {
     /// Asks these nodes for the session, if there are any, and waits.
     Wait(Vec<IncarnationId>),
     /// Takes the session. Report a failure with [`SessionSearch::handle_failure`].
@@ -131,11 +145,6 @@ impl SessionSearch {
         (node.offer, node.has_denied) = (None, true);
     }
 
-    /// Handles that this node has continued the session from the replica of a dead node.
-    pub fn handle_revived(&mut self) {
-        self.is_revived = true;
-    }
-
     /// Handles a transfer that has failed. Unless the session `is_unusable`, its holder is asked again.
     pub fn handle_failure(&mut self, holder: IncarnationId, is_unusable: bool) {
         let node = self.nodes.entry(holder.clone()).or_default();
@@ -147,7 +156,8 @@ impl SessionSearch {
     }
 
     /// Returns the next step.
-    pub fn poll(&mut self, view: &impl SessionSearchView, now: Instant) -> SessionSearchStep {
+    pub fn poll(&mut self, view: &SessionSearchView, now: Instant) -> SessionSearchStep {
+        self.is_revived |= view.is_revived;
         let is_overdue = now >= self.began + self.times.patience;
         if self.goal == SessionSearchGoal::Discarded {
             let is_awaited = |it: &&_| !self.has_answered(it) && view.verdict(it) == Verdict::Alive;
@@ -175,16 +185,38 @@ impl SessionSearch {
         if !is_offered && !is_continued {
             let awaited = self.awaited_members(view, now);
             let awaits_claim =
-                self.goal == SessionSearchGoal::Possible && !view.is_claim_settled() && !is_overdue;
-            if !awaited.is_empty() || awaits_claim || view.may_lack_claims() {
+                self.goal == SessionSearchGoal::Possible && !view.is_claim_settled && !is_overdue;
+            if !awaited.is_empty() || awaits_claim || view.may_lack_claims {
                 return self.ask(awaited, now);
             }
         }
-        let own = view.own_claim();
-        let newest = self.offers().filter(|it| it.claim >= own).max_by_key(|it| it.claim).cloned();
+        let newest = self.offers().filter(|it| it.claim >= view.own_claim).max_by_key(|it| it.claim).cloned();
         let Some(offer) = newest else { return SessionSearchStep::End };
         self.nodes.entry(offer.node.clone()).or_default().offer = None;
         SessionSearchStep::Take(offer)
+    }
+
+    /// Returns when to poll again. The acknowledgements of single members give no signal, so there is always such a time.
+    pub fn poll_timeout(&self, now: Instant) -> Instant {
+        let SessionSearchTimes { repeat, patience } = self.times;
+        let of_nodes = self
+            .nodes
+            .values()
+            .flat_map(|it| [it.repeat.map(|it| it.0), it.first_asked.map(|at| at + patience)]);
+        let latest = now + (now - self.began).min(patience / 4).max(repeat);
+        of_nodes.flatten().chain([self.began + patience]).filter(|at| *at > now).fold(latest, Instant::min)
+    }
+
+    /// Returns the present reason for the search.
+    pub fn goal(&self) -> SessionSearchGoal {
+        self.goal
+    }
+
+    /// Returns the nodes that are known to have had the session.
+    pub fn holders(&self) -> Vec<IncarnationId> {
+        let offering =
+            self.nodes.iter().filter(|(it, node)| node.offer.is_some() && !self.holders.contains(it));
+        self.holders.iter().chain(offering.map(|(it, _)| it)).cloned().collect()
     }
 
     /// Returns whether a node was asked for the session. The session of any other node may be older than the one that
@@ -207,7 +239,7 @@ impl SessionSearch {
         self.nodes.values().filter(|it| !it.is_unusable).filter_map(|it| it.offer.as_ref())
     }
 
-    fn drop_offers_of_dead(&mut self, view: &impl SessionSearchView) {
+    fn drop_offers_of_dead(&mut self, view: &SessionSearchView) {
         for (start, node) in &mut self.nodes {
             if node.offer.take_if(|_| view.verdict(start) == Verdict::Dead).is_some() {
                 self.holders.insert(start.clone());
@@ -215,22 +247,23 @@ impl SessionSearch {
         }
     }
 
-    fn living_holders_and_stand_ins(&self, view: &impl SessionSearchView) -> BTreeSet<IncarnationId> {
+    fn living_holders_and_stand_ins(&self, view: &SessionSearchView) -> BTreeSet<IncarnationId> {
         let (mut living, mut dead) = (BTreeSet::new(), BTreeSet::new());
         let mut next = Vec::from_iter(self.holders.iter().cloned());
         while let Some(start) = next.pop() {
             if view.verdict(&start) != Verdict::Dead {
                 living.insert(start);
             } else if dead.insert(start.clone()) {
-                next.extend(view.stand_ins(&start));
+                next.extend_from_slice(view.stand_ins(&start));
             }
         }
         living
     }
 
     /// Returns the members that may have a session whose holders have none.
-    fn awaited_members(&self, view: &impl SessionSearchView, now: Instant) -> Vec<IncarnationId> {
-        let mut members = if self.goal == SessionSearchGoal::Known { view.members() } else { Vec::new() };
+    fn awaited_members(&self, view: &SessionSearchView, now: Instant) -> Vec<IncarnationId> {
+        let mut members =
+            if self.goal == SessionSearchGoal::Known { view.members.clone() } else { Vec::new() };
         members.retain(|it| {
             !(self.has_answered(it)
                 || view.verdict(it) == Verdict::Dead
@@ -246,13 +279,13 @@ impl SessionSearch {
 
     /// Returns whether a node has long had the claim without an offer. A holder offers its session before it acknowledges
     /// a claim, so this is an answer. A node that has offered the session before is awaited all the same.
-    fn has_had_time(&self, node: &IncarnationId, view: &impl SessionSearchView, now: Instant) -> bool {
+    fn has_had_time(&self, node: &IncarnationId, view: &SessionSearchView, now: Instant) -> bool {
         let asked = self.nodes.get(node).filter(|it| !it.has_offered).and_then(|it| it.first_asked);
         asked.is_some_and(|at| now >= at + self.times.patience) && view.has_claim(node)
     }
 
     /// Returns whether a node is the keeper of one that offers the session. A keeper does not answer for a living node.
-    fn keeps_offered_session(&self, node: &IncarnationId, view: &impl SessionSearchView) -> bool {
+    fn keeps_offered_session(&self, node: &IncarnationId, view: &SessionSearchView) -> bool {
         let mut offers = self.nodes.values().filter_map(|it| it.offer.as_ref());
         offers.any(|it| view.stand_ins(&it.node).contains(node))
     }

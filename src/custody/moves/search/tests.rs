@@ -20,6 +20,7 @@ struct View {
     starved: BTreeSet<IncarnationId>,
     may_lack_claims: bool,
     own_claim: Stamp,
+    is_revived: bool,
 }
 
 fn node(name: char) -> IncarnationId {
@@ -37,37 +38,24 @@ fn offer(name: char, claim: u64) -> SessionOffer {
     SessionOffer { node: node(name), number: claim, claim: Stamp(claim) }
 }
 
-impl SessionSearchView for View {
-    fn verdict(&self, start: &IncarnationId) -> Verdict {
-        match () {
-            () if self.dead.contains(start) => Verdict::Dead,
-            () if self.starved.contains(start) => Verdict::Unknown,
-            () => Verdict::Alive,
+impl View {
+    fn of_search(&self) -> SessionSearchView {
+        let describe = |(start, keeper): (IncarnationId, IncarnationId)| {
+            let verdict = match () {
+                () if self.dead.contains(&start) => Verdict::Dead,
+                () if self.starved.contains(&start) => Verdict::Unknown,
+                () => Verdict::Alive,
+            };
+            (start, SearchedNode { verdict, has_claim: verdict == Verdict::Alive, stand_ins: vec![keeper] })
+        };
+        SessionSearchView {
+            nodes: nodes("abc").into_iter().zip(nodes("bca")).map(describe).collect(),
+            members: nodes("abc"),
+            is_claim_settled: self.starved.is_empty(),
+            may_lack_claims: self.may_lack_claims,
+            own_claim: self.own_claim,
+            is_revived: self.is_revived,
         }
-    }
-
-    fn stand_ins(&self, start: &IncarnationId) -> Vec<IncarnationId> {
-        nodes("abca").into_iter().skip_while(|it| it != start).skip(1).take(1).collect()
-    }
-
-    fn members(&self) -> Vec<IncarnationId> {
-        nodes("abc")
-    }
-
-    fn has_claim(&self, member: &IncarnationId) -> bool {
-        self.verdict(member) == Verdict::Alive
-    }
-
-    fn is_claim_settled(&self) -> bool {
-        self.starved.is_empty()
-    }
-
-    fn may_lack_claims(&self) -> bool {
-        self.may_lack_claims
-    }
-
-    fn own_claim(&self) -> Stamp {
-        self.own_claim
     }
 }
 
@@ -80,7 +68,7 @@ impl Cluster {
 
     fn after(&mut self, time: Duration) -> SessionSearchStep {
         self.now += time;
-        self.search.poll(&self.view, self.now)
+        self.search.poll(&self.view.of_search(), self.now)
     }
 
     fn poll(&mut self) -> SessionSearchStep {
@@ -135,7 +123,7 @@ fn a_holder_is_asked_again_unless_its_session_is_unusable() {
 fn a_copy_from_the_replica_here_needs_no_other_node() {
     let mut it = Cluster::new(Known, Some('a'), "c");
     (it.view.dead, it.view.own_claim) = ([node('a')].into(), Stamp(7));
-    it.search.handle_revived();
+    it.view.is_revived = true;
     it.search.handle_denial(node('b'));
     it.search.handle_offer(offer('c', 3));
     assert_eq!(it.poll(), End);

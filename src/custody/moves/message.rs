@@ -3,12 +3,13 @@
 // This module handles input from other nodes, which must never cause a panic.
 #![cfg_attr(not(test), warn(clippy::expect_used, clippy::indexing_slicing, clippy::unwrap_used))]
 
-use rumormq_custody::StreamRetentionPinId;
 use rumormq_gossip::{IncarnationId, Stamp};
 use serde::{Deserialize, Serialize};
 
+use crate::StreamRetentionPinId;
+
 /// A message about one session, or about the streams between two nodes. The variant numbers 15 to 18, which would
-/// follow, belong to [replicas](super::custody::ReplicaMessage).
+/// follow, belong to the messages about replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum HandoverMessage {
     /// The sender has the session that the receiver has claimed, and keeps it for the receiver. This is sent before the
@@ -125,7 +126,7 @@ pub enum SessionOfferMessage {
     Declined,
     /// The holder sends a piece of the record, and later of the state.
     NumberedPiece {
-        /// The number of the piece, starting with 0. The pieces of the state are numbered after those of the record.
+        /// The number of the piece, starting with 0 for the record and for the state.
         number: u32,
         /// The bytes of the piece.
         #[serde(with = "serde_bytes")]
@@ -143,45 +144,4 @@ pub enum SessionOfferMessage {
         /// The number of the new owner's first publish that may have been matched with the session's new routes.
         next_from: u64,
     },
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Version 4 of the protocol writes these bytes. Later steps and messages are added at the end.
-    #[test]
-    fn messages_of_version_4_are_what_they_were() {
-        let id: Box<str> = "c".into();
-        let session = |step| HandoverMessage::Session { id: "c".into(), offer: 300, step };
-        for (message, written) in [
-            (HandoverMessage::Holding { id: id.clone(), offer: 300, claim: Stamp(5) }, "000163ac0205"),
-            (HandoverMessage::Ask { id: id.clone() }, "010163"),
-            (HandoverMessage::Nothing { id }, "020163"),
-            (session(SessionOfferMessage::Take { complete: true }), "030163ac020001"),
-            (session(SessionOfferMessage::Installed), "030163ac0203"),
-            (session(SessionOfferMessage::Gone), "030163ac0204"),
-            (session(SessionOfferMessage::Declined), "030163ac0205"),
-            (
-                session(SessionOfferMessage::NumberedPiece { number: 7, bytes: vec![1, 2], last: true }),
-                "030163ac02060702010201",
-            ),
-            (
-                session(SessionOfferMessage::ShipAfter { sequence: 4, routes: 5, next_from: 6 }),
-                "030163ac0207040506",
-            ),
-            (HandoverMessage::Fence { token: 6 }, "0406"),
-            (HandoverMessage::Fenced { token: 6, sequence: 7 }, "050607"),
-            (
-                HandoverMessage::FencedAfter { token: 6, sequence: 7, publishes: 8, unused: vec![] },
-                "0906070800",
-            ),
-            (HandoverMessage::NotNeeded { pins: vec![] }, "0e00"),
-        ] {
-            let bytes = postcard::to_vec(&message).unwrap();
-            let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-            assert!(hex.starts_with(written), "{message:?} is written as {hex}");
-            assert_eq!(postcard::from_bytes(&bytes[..written.len() / 2]), Ok(message));
-        }
-    }
 }
