@@ -128,6 +128,7 @@ impl Session {
             let mut parts = session.positions().into_iter().flat_map(SessionCatchUpPositions::parts);
             parts.any(|part| part.claim == claim && part.after.contains_key(&publish.origin))
         };
+        let mut has_added = false;
         for queued in other.take_queued_if(|_| true) {
             // A message for a shared subscription went to this session only, even if its other subscriptions match it
             // as well.
@@ -137,8 +138,13 @@ impl Session {
                     && self.classify_arrival(it) != PublishArrivalVerdict::Has
                     && !is_read(self, it)
             }) {
+                has_added |= publish.is_some();
                 self.enqueue_unless_duplicate(queued);
             }
+        }
+        // The last owner may have dropped a message for lack of room, and have kept later ones.
+        if has_added {
+            self.restore_order();
         }
     }
 
