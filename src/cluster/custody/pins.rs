@@ -171,8 +171,11 @@ impl MovedSessionPins {
         for (number, origin) in &present {
             // Before a merge, an origin may pass without knowing the owner's routes, and go on sending only to this node.
             let has_passed = portion == SessionPortion::Whole && passed.iter().any(|it| it.0 == *origin);
-            if behind.contains(number) || !has_passed {
-                open.insert(origin, *number);
+            match behind.contains(number) {
+                // An earlier start of this node has given the session its publishes directly.
+                false if origin.name == *self.context.name_of_node() => reached.push((*number, u64::MAX)),
+                false if has_passed => {}
+                _ => _ = open.insert(origin, *number),
             }
         }
         reached.push((me, own_publishes));
