@@ -56,6 +56,7 @@ impl ArrivingSessionHandle for ArrivingSession {
         let met = installer.member_origins();
         installer.install(&client, image, claim, SessionSnapshotSource::Move(missing))?;
         self.client = None;
+        installer.shares.note_moved_messages(&client, clock::now());
         let (installer, client) = (self.installer.clone(), Arc::downgrade(&client));
         Ok(Box::new(move |missing| {
             if let Some((installer, client)) = installer.upgrade().zip(client.upgrade()) {

@@ -53,7 +53,9 @@ impl SessionInstaller {
     pub(crate) fn merge(&self, id: &str, bytes: &[u8]) -> Result<MergedSessionPart, MalformedSession> {
         let mut image = self.decode_session_snapshot(bytes)?;
         self.add_unknown_origins(&mut image);
-        self.merge_session_snapshot(&self.sessions.find(id).ok_or(MalformedSession)?, image)
+        let client = self.sessions.find(id).ok_or(MalformedSession)?;
+        self.merge_session_snapshot(&client, image)
+            .inspect(|_| self.shares.note_moved_messages(&client, clock::now()))
     }
 
     /// Merges another state of a client's session into the one here. Fails if the session is moving to another node.

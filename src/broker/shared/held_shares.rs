@@ -12,7 +12,7 @@ use rumormq_mqtt::topic::SubscriptionFilter;
 use rumormq_router::{PeerGroupMembers, ShareGroup, ShareMember};
 
 use super::ShareGroups;
-use crate::broker::client::Subscriber;
+use crate::broker::client::{Client, Subscriber};
 use crate::broker::context::FlushAndMetricsBatch;
 
 /// The groups that have gained a connected member, and may still have messages in the sessions of offline members.
@@ -85,6 +85,12 @@ impl ShareGroups {
         }
     }
 
+    /// Notes that a session has got shared messages from another node, while members may be connected elsewhere.
+    pub(crate) fn note_moved_messages(&self, client: &Client, now: Instant) {
+        let shares = client.lock().session.shares();
+        shares.iter().for_each(|share| self.held.note(share, now));
+    }
+
     /// Moves messages from offline to connected members, in the groups whose next search is due.
     pub(crate) fn run_due_offline_member_searches(&self, batch: &mut FlushAndMetricsBatch) {
         for (share, search) in self.held.take_due(batch.now) {
@@ -132,14 +138,21 @@ impl ShareGroups {
                     OfflineMemberSearchResult::Some
                 };
             }
-            let is_claimed =
-                self.context.cluster().is_some_and(|it| it.sets.is_owned_elsewhere(member.subscriber.id()));
+            // The client may have got the messages from a replica on the claiming node. Only the merge can tell.
+            let cluster = self.context.cluster();
+            let claim = cluster.and_then(|it| it.sets.owner_elsewhere(member.subscriber.id()));
+            let may_merge = cluster.is_some_and(|cluster| {
+                cluster.context.expects_member_changes()
+                    || claim.as_ref().is_some_and(|it| cluster.context.has_way_to(&it.owner))
+            });
             let mut state = member.subscriber.lock();
             found = OfflineMemberSearchResult::Some;
             // The member may have connected meanwhile, or its session may be moving to or from another node.
             // A snapshot may still arrive after its move has timed out.
-            let is_here =
-                state.epoch > 0 && state.record.is_here() && !(is_claimed && state.record.was_shipped);
+            let is_here = state.epoch > 0
+                && state.record.is_here()
+                && !may_merge
+                && !(claim.is_some() && state.record.was_shipped);
             if state.attachment.is_none() && is_here {
                 let taken = state.session.take_shared(&of);
                 state.note_unsaved();

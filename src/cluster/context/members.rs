@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use rumormq_custody::{IncarnationEnd, NodePhase};
+use rumormq_custody::{IncarnationEnd, NodePhase, Verdict};
 use rumormq_gossip::{IncarnationId, MemberState, NodeName};
 use rumormq_network::Standing;
 use rumormq_network::protocol::SUPPORTED_PROTOCOLS;
@@ -28,9 +28,10 @@ impl ClusterContext {
         self.roster().last_return().is_some_and(is_in_time) && self.lacks_member_announcements()
     }
 
-    /// Returns whether a start still delivers its messages: it is alive, and no other start of its node has a link.
+    /// Returns whether a start may still deliver its messages: it has announced no stop, and is not dead.
     pub(crate) fn is_running(&self, start: &IncarnationId) -> bool {
-        self.roster().is_live(start) && self.peers.linked(&start.name).is_none_or(|it| it == *start)
+        !matches!(self.roster().state(start), Some(MemberState::Stopped | MemberState::Left))
+            && self.verdict(start) != Verdict::Dead
     }
 
     /// Returns whether the member with this name answers, or `None` if there is no such member.

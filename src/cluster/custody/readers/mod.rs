@@ -170,7 +170,7 @@ impl CatchUpReaders {
         // Creates a stream for each ended origin, which will never open a link. After a restart, this node knows
         // origins only by their stored stream positions.
         for (_, incarnation_id) in
-            new.iter().filter(|(_, it)| !self.context.has_way_to(it) && !self.context.is_running(it))
+            new.iter().filter(|(_, it)| !self.context.has_way_to(it) && !self.context.roster().is_live(it))
         {
             self.streams.inbound().stream(incarnation_id);
         }
