@@ -108,6 +108,11 @@ impl SessionVersion {
         self.moved_from.drain(..self.moved_from.len().saturating_sub(REMEMBERED_SESSION_MOVES_MAX));
     }
 
+    /// Returns whether any owner has handed the holding over.
+    pub fn has_moved(&self) -> bool {
+        !self.moved_from.is_empty()
+    }
+
     /// Returns whether the owner with this claim has handed the holding over. If that owner has ended without the
     /// receipt, its disk and its replica have a remnant of the session, with nothing that this holding has not got.
     pub fn has_moved_from(&self, claim: u64) -> bool {

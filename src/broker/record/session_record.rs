@@ -157,11 +157,15 @@ impl SessionRecord {
         (!self.ended && !self.expiry.is_zero() && !is_reserved).then(|| self.identity.session_user())
     }
 
-    /// Classifies messages that the session drops as lost, or only possibly lost. A replica may be outdated. Another node may have them too while
-    /// the session moves, and until this starting node (see `phase`) has learned which of its sessions were continued
-    /// elsewhere.
+    /// Classifies messages that the session drops as lost, or only possibly lost. A replica may be outdated. Another node may
+    /// have them too while the session moves, while a former owner may still offer its copy, and until this starting node
+    /// (see `phase`) has learned which of its sessions were continued elsewhere.
     pub fn loss(&self, reason: LossReason, phase: NodePhase) -> BacklogRemovalReason {
-        match self.departs || self.was_shipped || self.is_from_replica || phase < NodePhase::Serving {
+        let ancestry = &self.lineage.ancestry;
+        let is_moving = self.departs
+            || self.was_shipped
+            || ancestry.version.has_moved() && ancestry.notes.since.is_some();
+        match is_moving || self.is_from_replica || phase < NodePhase::Serving {
             true => BacklogRemovalReason::PossibleLoss(reason),
             false => BacklogRemovalReason::Loss(reason),
         }
