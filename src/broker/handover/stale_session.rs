@@ -96,12 +96,13 @@ impl SessionInstaller {
             stale.subscriptions,
             now,
         );
+        let passed = client.lock().record.readings_beyond(&stale.readings);
         merge_replay_positions(client, stale.readings.take());
         // After new subscriptions, the other node sends its snapshot again. Without a version, duplicate messages
         // cannot be recognized, so they are merged only from that second snapshot.
         let merged = match routed_by.is_some() && !has_version {
             true => Ok(()),
-            false => self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch),
+            false => self.merge_messages(client, image, routed_by.map(|_| filters), passed, &mut batch),
         };
         if merged.is_ok() {
             self.routing.take_over_exclusive_subscriptions(client, now);
@@ -162,7 +163,8 @@ impl SessionInstaller {
             (state.session, state.record.will) = (Session::new(self.context.limits().session.clone()), None);
             self.endings.end_session(former, state, &mut batch);
             // `Client::awaits_former` keeps the session from moving to another node until this merge is done.
-            if self.merge_messages(client, image, routed_by.map(|_| filters), &mut batch).is_err() {
+            if self.merge_messages(client, image, routed_by.map(|_| filters), Vec::new(), &mut batch).is_err()
+            {
                 let has_ended = client.lock().record.ended;
                 let exit = if has_ended {
                     BacklogRemovalReason::End(NoLongerOwedReason::SessionEnded)
@@ -177,12 +179,14 @@ impl SessionInstaller {
     }
 
     /// Merges all of the snapshot `other`, except its subscriptions, into the client's session. If `other` has added
-    /// subscriptions, `former_filters` are the filters from before. Fails if the session moves or ends meanwhile.
+    /// subscriptions, `former_filters` are the filters from before. `passed` are the subscriptions to histories in which the session
+    /// has read beyond `other`. Fails if the session moves or ends meanwhile.
     fn merge_messages(
         &self,
         client: &Arc<Client>,
         mut other: SessionSnapshot,
         mut former_filters: Option<Vec<TopicFilter>>,
+        mut passed: Vec<SubscriptionFilter>,
         batch: &mut FlushAndMetricsBatch,
     ) -> Result<(), MalformedSession> {
         let (now, cluster) = (batch.now, self.context.cluster());
@@ -206,6 +210,7 @@ impl SessionInstaller {
         let mut descends = state.record.lineage.ancestry.includes(&other.ancestry);
         if state.attachment.is_none() && other.ancestry.version.rank > state.rank() {
             other = self.replace_offline_session(client, &mut state, other)?;
+            passed.clear();
             let own = &state.record.lineage.ancestry;
             other.ancestry.clear_recovered_if_known_to(own);
             (descends, former_filters) = (own.includes(&other.ancestry), None);
@@ -258,7 +263,15 @@ impl SessionInstaller {
                 || publish.is_some_and(is_sent_here) && was_subscribed(topic)
         };
         body.runs.retain(|run| !version.has_had_all(&ancestry.version, run.first(), run.last()));
+        // The reader has had such a record, or has been told of the gap, and has got later records since.
+        let is_passed_record = |queued: &QueuedMessage| {
+            !passed.is_empty()
+                && queued.message.publish.is_none()
+                && Topic::new(queued.message.topic())
+                    .is_ok_and(|it| client.lock().record.is_read_only_by(&passed, it))
+        };
         let unknown = body.into_undelivered(now).filter_map(|(number, item)| match &item {
+            BacklogItem::Loose(queued) if is_passed_record(queued) => None,
             BacklogItem::Loose(queued)
                 if is_known(
                     number,

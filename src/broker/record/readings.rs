@@ -59,6 +59,26 @@ impl SessionRecord {
             .find_map(|it| Some(format!("{mountpoint}{}", seen.strip_prefix(it)?)))
     }
 
+    /// Returns the subscriptions to histories in which this instance of the session has read beyond another one.
+    pub fn readings_beyond(&self, others: &SessionReplays) -> Vec<SubscriptionFilter> {
+        let is_beyond = |(filter, other): &(&TopicFilter, &ReplayProgress)| {
+            self.readings
+                .get(*filter)
+                .is_some_and(|own| own.began == other.began && own.position.is_beyond(&other.position))
+        };
+        others.iter().filter(is_beyond).map(|(filter, _)| filter.clone().into()).collect()
+    }
+
+    /// Returns whether the session gets this topic only through these subscriptions to histories.
+    pub fn is_read_only_by(&self, readings: &[SubscriptionFilter], topic: Topic<'_>) -> bool {
+        let is_wanted = |it: &&SubscriptionFilter| match self.readings.contains_key(&it.filter) {
+            true => self.replays_history_topic(it, topic),
+            false => it.filter.matches(topic),
+        };
+        let mut wanting = self.subscriptions.keys().filter(is_wanted).peekable();
+        wanting.peek().is_some() && wanting.all(|it| readings.contains(it))
+    }
+
     /// Merges in the history progress of another instance of the session, for the subscriptions that this instance has.
     pub fn merge_readings(&mut self, others: SessionReplays) {
         for (filter, other) in others {

@@ -69,6 +69,13 @@ impl HistoryPosition {
         other.spans.iter().for_each(|span| self.add(span.track, span.after, span.last));
     }
 
+    /// Returns whether the reader has had all that it has had at `other`, and more.
+    pub fn is_beyond(&self, other: &HistoryPosition) -> bool {
+        let mut both = self.clone();
+        both.merge(other);
+        both == *self && self != other
+    }
+
     /// Like [`HistoryPosition::forget_through`], if there are many spans. A node whose time was set keeps records for longer,
     /// and the reader would get them again.
     pub fn forget_surplus_through(&mut self, stamp: u64) {
