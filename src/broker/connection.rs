@@ -265,13 +265,8 @@ impl ClientConnection {
         match packet {
             Packet::PingReq => {
                 let mut state = self.client.lock();
-                let is_slow = || {
-                    broker.context.cluster().is_some_and(|it| {
-                        !it.context.round_trip_in_site().is_zero() || it.context.was_suspended()
-                    })
-                };
                 if state.epoch == self.epoch
-                    && (is_slow() && state.send_pingresp_ahead() || state.session.send(&Packet::PingResp))
+                    && (state.send_pingresp_ahead() || state.session.send(&Packet::PingResp))
                 {
                     broker.context.metrics.packets_out.pingresp.inc();
                     if state.touch() {

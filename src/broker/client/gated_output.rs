@@ -238,8 +238,8 @@ impl ClientState {
         }
     }
 
-    /// Lets a PINGRESP overtake the output that is held back for a save, and returns whether that was possible. On a
-    /// slow network or after a suspension, the save can outlast the client's Keep Alive.
+    /// Lets a PINGRESP overtake the output that is held back for a save, and returns whether that was possible. With a
+    /// slow or starved keeper, the save can outlast the client's Keep Alive.
     pub fn send_pingresp_ahead(&mut self) -> bool {
         let may_overtake = !self.is_mid_packet_write() && !self.is_connack_gated();
         // Further answers to a client that does not read go to the session's outbox, which has a limit.
