@@ -34,6 +34,13 @@ impl ClusterContext {
             && self.verdict(start) != Verdict::Dead
     }
 
+    /// Returns whether a member is behind a slow path, while this node shares a LAN with another one. Clients of that LAN
+    /// wait for such a member only for a limited time.
+    pub(crate) fn is_slow_beside_lan(&self, name: &NodeName) -> bool {
+        self.peers.find(name).is_some_and(|it| !it.is_on_lan())
+            && self.peers.all().iter().any(|it| it.is_on_lan() && it.is_reachable())
+    }
+
     /// Returns whether the member with this name answers, or `None` if there is no such member.
     pub fn is_member_responsive(&self, name: &NodeName) -> Option<bool> {
         let roster = self.roster();

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
+use rumormq_custody::Verdict;
 use rumormq_custody::event::NodeEvent;
+use rumormq_gossip::NodeName;
 use rumormq_machine::{clock, event, spawn_blocking};
 use rumormq_mqtt::topic::TopicFilter;
 use rumormq_storage::history::{
@@ -20,7 +22,8 @@ use crate::cluster::requests::NoResponseReason;
 const HISTORY_ANSWER_BYTES_RANGE: (usize, usize) = (8 << 10, 512 << 10);
 /// The bytes of answers that all readers of a node share.
 const HISTORY_READ_BUFFER_BYTES: usize = 32 << 20;
-/// A reader goes on without a node that is alive, and has not answered for this long. It asks again after the same time.
+/// A reader that need not [wait for a verdict](HistoryPull::awaits_verdict) goes on without a node that has not answered for
+/// this long. It asks again after the same time.
 const HISTORY_NODE_ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 /// A replay waits this long for a node that has announced its stop.
 const REPLAY_NODE_RESTART_TIMEOUT: Duration = Duration::from_secs(30);
@@ -44,6 +47,8 @@ pub(super) struct HistoryPull {
     pause: Duration,
     /// Whether it waits for nodes that restart. That ends when it has caught up.
     pub is_replay: bool,
+    /// Whether it reads for a subscriber, which cannot be told of nodes that were left out.
+    pub is_subscription: bool,
 }
 
 struct HistoryPullRetryState {
@@ -91,6 +96,7 @@ impl HistoryPull {
             nodes: 1,
             pause: Duration::ZERO,
             is_replay: false,
+            is_subscription: false,
         }
     }
 
@@ -194,6 +200,29 @@ impl HistoryPull {
         Ok(answer)
     }
 
+    /// Returns whether a subscriber waits for a node without a time limit, because its later records would otherwise
+    /// overtake those of that node. Other sites and slow nodes must not hold up a LAN.
+    fn awaits_verdict(&self, node: &str, reason: &HistoryFetchError) -> bool {
+        let (context, Ok(name)) = (&self.reading.cluster.context, NodeName::parse(node)) else {
+            return false;
+        };
+        let will_answer = match reason {
+            HistoryFetchError::Unanswered(NoResponseReason::Stopped | NoResponseReason::Malformed) => false,
+            // The block may be only on a node that is down.
+            HistoryFetchError::Fetching => context.reaches_all(),
+            HistoryFetchError::Unanswered(_) | HistoryFetchError::Starting => true,
+        };
+        let start = (name == *context.name_of_node())
+            .then(|| context.me())
+            .or_else(|| context.roster().last_start(&name));
+        let is_awaited = || match start.map_or(Verdict::Dead, |it| context.verdict(&it)) {
+            Verdict::Alive => !context.is_slow_beside_lan(&name),
+            Verdict::Unknown => true,
+            Verdict::Dead => false,
+        };
+        self.is_subscription && will_answer && !context.is_far(&name) && is_awaited()
+    }
+
     /// Returns whether the node is waited for.
     fn handle_failure(&mut self, node: String, reason: &HistoryFetchError, asked: Instant) -> bool {
         let mut restarting = self.reading.restarting.lock();
@@ -212,6 +241,7 @@ impl HistoryPull {
                 NoResponseReason::Dead | NoResponseReason::Stopped | NoResponseReason::NoWay
             )
         );
+        let awaits_verdict = self.awaits_verdict(&node, reason);
         let failure =
             self.failing.entry(node.clone()).or_insert(HistoryPullRetryState { since: asked, again: asked });
         // This node's own pause counts against no other node.
@@ -220,6 +250,7 @@ impl HistoryPull {
             failure.since = clock::now();
         }
         if is_back_soon
+            || awaits_verdict
             || was_suspended
             || !is_away && clock::since(failure.since) < HISTORY_NODE_ANSWER_TIMEOUT
         {

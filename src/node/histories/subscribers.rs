@@ -44,7 +44,7 @@ impl HistoryReadService {
             reader.with_replay_progress(|it| (it.start, it.began, it.awaits_last))?;
         let begin = |wanted, is_replay| {
             let mut pull = HistoryPull::new(&self, &history.config, reader.filter.clone(), wanted);
-            pull.is_replay = is_replay;
+            (pull.is_replay, pull.is_subscription) = (is_replay, true);
             pull
         };
         // An earlier connection may have got records after the subscription.
