@@ -129,9 +129,9 @@ impl BacklogBudgetEnforcer {
         );
         self.gossip_largest_backlogs(&mut due.inventory, now);
         if self.context.phase() >= rumormq_custody::NodePhase::Serving
-            && let Some(lacks_replica) = blocks.losses.take_lost_node()
+            && let Some((lacks_replica, since_ms)) = blocks.losses.take_lost_node()
         {
-            self.histories.mark_gap(lacks_replica);
+            self.histories.mark_gap(lacks_replica, since_ms);
             self.context.activity.note();
         }
         if is_due(due.announcement) && self.report_new_losses() {

@@ -96,12 +96,19 @@ impl Histories {
         records
     }
 
-    /// Gives each history a gap up to now, because a node has lost records of unknown times, or may have.
-    pub(in crate::broker) fn mark_gap(&self, lacks_replica: bool) {
-        let ended = if lacks_replica { RECORDS_LOST_MARKER } else { RECORDS_POSSIBLY_LOST_MARKER };
+    /// Gives each history a gap up to now, because a node may have lost its records since `since_ms`. Without a replica, it
+    /// has lost all.
+    pub(in crate::broker) fn mark_gap(&self, lacks_replica: bool, since_ms: u64) {
+        let (now, since) = (self.now(), since_ms.saturating_mul(1000));
+        let (ended, after) = match lacks_replica {
+            true => (RECORDS_LOST_MARKER, 1),
+            // A time in the future comes from a wrong clock, and tells nothing.
+            false => (RECORDS_POSSIBLY_LOST_MARKER, if since < now { since.max(1) } else { 1 }),
+        };
         for history in self.router.histories().iter() {
-            let (part, now) = (HistoryTrackPages::begin(&history.config.name, 0, 0), self.now());
-            self.context.with_groups(|it| it.import_page(&part, HistoryPage::tombstone(ended), now));
+            let part = HistoryTrackPages::begin(&history.config.name, 0, 0);
+            self.context
+                .with_groups(|it| it.import_page(&part, HistoryPage::tombstone_after(after, ended), now));
         }
     }
 

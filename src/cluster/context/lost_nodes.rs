@@ -47,7 +47,7 @@ impl ClusterContext {
         let is_last = self.roster().last_start(&start.name).as_ref() <= Some(start);
         let since_ms = since_ms.filter(|_| is_last).unwrap_or(start.incarnation.0);
         self.report_unknown_loss(start, reason, since_ms, None);
-        blocks.losses.note_lost_node(reason == LossReason::Session);
+        blocks.losses.note_lost_node(reason == LossReason::Session, since_ms);
         if reason == LossReason::Session {
             for (name, messages) in &evidence.inventory {
                 blocks.note_messages_removed(exit, BacklogReceiver::Announced(name), || {

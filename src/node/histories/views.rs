@@ -261,7 +261,7 @@ fn reportable_history_gap(
     let is_early = ended >= RECORDS_POSSIBLY_LOST_MARKER
         || Duration::from_micros(ended.saturating_sub(*stamp)) < history.max_age;
     (is_early && position.wants(*track, *stamp)).then_some(GapView {
-        after_us: *after,
+        after_us: stamp.saturating_sub(history.max_age.as_micros() as u64).max(*after),
         until_us: *stamp,
         lost: ended == RECORDS_LOST_MARKER,
         possible: ended == RECORDS_POSSIBLY_LOST_MARKER,

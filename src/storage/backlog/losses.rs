@@ -145,7 +145,7 @@ struct LossLedger {
     /// The reports in the replicated set, by their keys.
     shared: BTreeMap<String, LossReport>,
     /// Set when a node has ended with a possible loss of messages. The flag says whether its replica is lost, too.
-    lost_node: Option<bool>,
+    lost_node: Option<(bool, u64)>,
 }
 
 impl LossReason {
@@ -275,13 +275,16 @@ impl Losses {
         self.ledger.lock().shared.clone()
     }
 
-    /// Notes that a node has ended with a possible loss, and whether its replica is lost, too.
-    pub fn note_lost_node(&self, lacks_replica: bool) {
-        *self.ledger.lock().lost_node.get_or_insert_default() |= lacks_replica;
+    /// Notes that a node has ended with a possible loss since `since_ms`, and whether its replica is lost, too.
+    pub fn note_lost_node(&self, lacks_replica: bool, since_ms: u64) {
+        let mut ledger = self.ledger.lock();
+        let former = ledger.lost_node.unwrap_or((false, u64::MAX));
+        ledger.lost_node = Some((former.0 || lacks_replica, former.1.min(since_ms)));
     }
 
-    /// Returns `Some` if a node has ended with a possible loss since the last call: `true` if a replica was lost, too.
-    pub fn take_lost_node(&self) -> Option<bool> {
+    /// Returns the [lost nodes](Losses::note_lost_node) since the last call: whether any lacks a replica, and the
+    /// earliest time.
+    pub fn take_lost_node(&self) -> Option<(bool, u64)> {
         self.ledger.lock().lost_node.take()
     }
 

@@ -85,7 +85,12 @@ impl HistoryPageWriter {
 impl HistoryPage {
     /// Returns the page that stands for all records of its track up to some stamp, which have ended at this time.
     pub fn tombstone(ended: u64) -> HistoryPage {
-        HistoryPage(Bytes::copy_from_slice([[0; 8], ended.max(1).to_le_bytes()].as_flattened()))
+        HistoryPage::tombstone_after(0, ended)
+    }
+
+    /// Like [`HistoryPage::tombstone`], for the records above the stamp `after`. Readers are told that beginning.
+    pub fn tombstone_after(after: u64, ended: u64) -> HistoryPage {
+        HistoryPage(Bytes::copy_from_slice([after.to_le_bytes(), ended.max(1).to_le_bytes()].as_flattened()))
     }
 
     /// Returns one page with the records of these, each of which follows the one before it.

@@ -114,6 +114,8 @@ struct NextRecord {
 /// A wanted record, or a gap with its time.
 struct WantedRecord {
     span: usize,
+    /// The beginning of a gap, if that is known. It may lie before the query.
+    after: Option<u64>,
     stamp: u64,
     body: Result<Bytes, u64>,
 }
@@ -248,7 +250,11 @@ impl HistoryScanCursor {
                 Some((stamp, body)) => break Some(NextRecord { page, stamp, body, last }),
                 None if self.reached >= last => break None,
                 None => {
-                    let page = HistoryPage::tombstone(page.ended().unwrap_or(RECORDS_LOST_MARKER));
+                    let page = if page.ended().is_some() {
+                        page
+                    } else {
+                        HistoryPage::tombstone(RECORDS_LOST_MARKER)
+                    };
                     // A gap that reaches beyond the query is told up to its end.
                     let stamp = if self.reached < through { last.min(through) } else { last };
                     break Some(NextRecord { page, stamp, body: 0..0, last });
@@ -289,7 +295,8 @@ impl HistoryScan<'_> {
                     Some(_) if ends < self.now => Err(ends),
                     Some(_) => Ok(page.0.slice(body.clone())),
                 };
-                if !self.add(WantedRecord { span, stamp, body: wanted }) {
+                let after = page.ended().map(|_| page.after()).filter(|it| (1..stamp).contains(it));
+                if !self.add(WantedRecord { span, after, stamp, body: wanted }) {
                     cursor.next = Some(NextRecord { page, stamp, body, last });
                     return false;
                 }
@@ -328,12 +335,13 @@ impl HistoryScan<'_> {
     fn finish(mut self) -> HistoryScanAnswer {
         let (mut answer, has) = (HistoryScanAnswer::default(), self.query.rest.map_or(0, |rest| rest.1));
         answer.bodies.reserve(self.bytes.min(self.query.bytes));
-        for WantedRecord { span, stamp, body } in self.wanted.into_iter().flatten() {
+        for WantedRecord { span, after, stamp, body } in self.wanted.into_iter().flatten() {
             let kind = body.as_ref().map_or_else(
                 |ended| HistoryScanItemKind::Gap(*ended),
                 |it| HistoryScanItemKind::Record(it.len()),
             );
-            answer.items.push(HistoryScanItem { stamp, kind, ..self.spans[span] });
+            let after = after.unwrap_or(self.spans[span].after);
+            answer.items.push(HistoryScanItem { after, stamp, kind, ..self.spans[span] });
             self.spans[span].after = stamp;
             let rest = body.as_ref().ok().and_then(|body| body.get(has..)).unwrap_or_default();
             answer.bodies.extend_from_slice(&rest[..rest.len().min(self.query.bytes)]);
