@@ -356,8 +356,8 @@ pub struct Config {
     /// late. The timer restarts while the routes or replicas of a large fleet are still arriving. A node that has never had its
     /// cluster's state goes on waiting after this time, and warns.
     pub join_grace: Duration,
-    /// Longest time that a SUBACK waits until all live peers have the route. A shorter time answers sooner, but
-    /// sometimes before the route is everywhere, which is counted. A longer one delays subscribers if a peer is stuck.
+    /// Longest time that a SUBACK on a LAN waits for a node behind a slow path. A shorter time answers sooner, but sometimes
+    /// before that node has the route, which is counted. Other nodes are awaited until they have it or are dead.
     pub suback_timeout: Duration,
     /// Longest time that a publisher's acknowledgement waits for a node that does not answer. After this time, the publish is
     /// acknowledged and waits in the forward buffer for that peer. A longer time delays publishers while a peer dies; a

@@ -459,7 +459,7 @@ pub const SETTINGS: &[Setting] = &[
         "suback_timeout",
         Millis,
         1..=HOUR,
-        "Longest time that a SUBACK waits until peers have the route",
+        "Longest time that a SUBACK on a LAN waits for a slow node",
         |c| &mut c.suback_timeout,
     ),
     number_setting(

@@ -273,7 +273,7 @@ impl BrokerMetrics {
             ),
             suback_timeouts: counter(
                 "suback_timeouts_total",
-                "SUBACKs sent before every reachable peer had confirmed the route.",
+                "SUBACKs sent before a slow or distant node had confirmed the route.",
             ),
             http_refused: counter(
                 "http_refused_total",

@@ -383,7 +383,7 @@ impl SubscriptionManager {
         );
     }
 
-    /// Sends SUBACK. `missed` is the number of live nodes that have not confirmed the routes in time.
+    /// Sends SUBACK. `missed` is the number of slow or distant nodes that have not confirmed the routes in time.
     fn finish_subscribe(&self, subscribed: SubscribeProgress, missed: usize, now: Instant) {
         let SubscribeProgress { client, epoch, packet_id, reasons, retained, granted, problem, .. } =
             subscribed;

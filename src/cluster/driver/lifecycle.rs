@@ -58,7 +58,7 @@ impl Cluster {
     /// need, and the packet identifiers of all QoS 2 publishes.
     pub async fn flush_before_stop(&self, deadline: Instant) {
         wait_while(deadline, || {
-            self.handovers.has_moves() || self.context.peers.has_backlog() || self.sets.has_retained_waiters()
+            self.handovers.has_moves() || self.context.peers.has_backlog() || self.sets.has_waiting_acks()
         })
         .await;
         self.streams.save_all();

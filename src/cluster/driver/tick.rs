@@ -167,7 +167,7 @@ impl TickDriver {
             PeriodicJob::Sites => self.cluster.network.poll_sites_timeout(now),
             PeriodicJob::Life => replicas.needs_lifecycle_review().then(|| next_busy_tick(now)),
             PeriodicJob::Members => self.cluster.poll_members_timeout(now),
-            PeriodicJob::Streams if sets.has_retained_waiters() => Some(next_busy_tick(now)),
+            PeriodicJob::Streams if sets.has_waiting_acks() => Some(next_busy_tick(now)),
             PeriodicJob::Streams => streams.poll_timeout(now),
             PeriodicJob::Replicas => replicas.poll_timeout(now),
             PeriodicJob::Heirs => streams.has_inherited().then(|| next_busy_tick(now)),
@@ -232,7 +232,7 @@ impl Cluster {
         self.streams.send_release_acks();
         self.streams.drop_oldest_over_budget(now);
         self.streams.warn_of_losses(now);
-        self.sets.release_retained_waiters(now);
+        self.sets.release_waiting_acks(now);
         self.shared.share_again(now);
         self.streams.update_forward_filters(
             |of, routes| self.sets.has_routes_of(of, routes),

@@ -58,7 +58,7 @@ impl ClusterCounters {
         let retained_unconfirmed = counter(
             registry,
             "retained_unconfirmed_total",
-            "Retained messages acknowledged after puback_timeout, before every live node had them.",
+            "Retained messages acknowledged after puback_timeout, before a slow or distant node had them.",
         );
         let single_replica_seconds = prometheus::Counter::new(
             "rumormq_single_copy_seconds_total",

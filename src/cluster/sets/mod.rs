@@ -12,6 +12,7 @@ mod claims;
 mod convergence;
 mod exclusive;
 mod health_watch;
+mod held_acks;
 mod interest;
 mod loss_reports;
 mod origins;

@@ -73,11 +73,11 @@ impl ReplicatedSets {
         });
     }
 
-    /// Calls `then` when every live peer that can be reached has applied the route `sequence`, or the wait has timed
-    /// out. The argument is the number of peers that have not.
+    /// Calls `then` when a SUBACK for the route `sequence` is [true](super::held_acks). The argument is the number of slow or
+    /// distant members that lack the route.
     pub fn when_route_replicated(&self, sequence: u64, now: Instant, then: WhenSettled) {
         self.with_replication(now, |replication| {
-            replication.when_change_replicated(ROUTES_SET, sequence, now, then)
+            replication.when_change_replicated(ROUTES_SET, sequence, now, (then, true))
         });
     }
 }

@@ -23,6 +23,7 @@ use rumormq_wire::gossip::{
 use rumormq_wire::kind;
 use tokio::sync::watch;
 
+use super::held_acks::{HeldAck, HeldAcks};
 use super::interest::{LocalSubscriberCounts, SITE_LOCAL_SEQUENCE_BIT};
 use super::retained_waiters::RetainedPublishWaiters;
 use super::route_changes::apply_to_routes;
@@ -32,8 +33,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::host::{Host, RetainedSource};
 use crate::cluster::observe::{EventSubject, NewClusterEvent};
 
-/// Called when every reachable node has a change, or when the time to wait for them is over. The argument is the number
-/// of peers that did not confirm it in time.
+/// Called when the wait for other nodes to have a change is over. The argument is the number of those that lack it.
 pub type WhenSettled = Box<dyn FnOnce(usize) + Send>;
 
 /// The replicated sets, and the data that changes together with them.
@@ -52,8 +52,9 @@ pub struct SetReplication {
     changed_entries: BTreeSet<IncarnationId>,
     /// The members whose links have changed.
     changed_links: BTreeSet<IncarnationId>,
-    /// The callbacks that wait until other nodes have this node's changes.
-    waiting: BTreeMap<(SetId, u64), Vec<WhenSettled>>,
+    /// The callbacks that wait until other nodes have this node's changes, each with whether it sends a SUBACK.
+    waiting: BTreeMap<(SetId, u64), Vec<(WhenSettled, bool)>>,
+    pub(super) held_acks: HeldAcks,
     /// The members whose latest routes this node lacks. It learns of them from a peer's HELLO when a link opens.
     missing_routes: BTreeMap<IncarnationId, MissingRoutes>,
     /// When the task for periodic work will run next.
@@ -177,6 +178,7 @@ impl SetReplication {
             changed_entries: BTreeSet::new(),
             changed_links: BTreeSet::new(),
             waiting: BTreeMap::new(),
+            held_acks: HeldAcks::default(),
             missing_routes: BTreeMap::new(),
             planned: None,
             restarted: None,
@@ -208,16 +210,22 @@ impl SetReplication {
     }
 
     /// Calls `then` when other nodes have the change `sequence` of a set. If `sequence` has the [`SITE_LOCAL_SEQUENCE_BIT`] bit, they
-    /// must also have all of this node's site-local routes.
-    pub fn when_change_replicated(&mut self, set: SetId, sequence: u64, now: Instant, mut then: WhenSettled) {
+    /// must also have all of this node's site-local routes. Their time is limited, unless `then` [sends a SUBACK](HeldAcks).
+    pub fn when_change_replicated(
+        &mut self,
+        set: SetId,
+        sequence: u64,
+        now: Instant,
+        (mut then, is_suback): (WhenSettled, bool),
+    ) {
         if sequence & SITE_LOCAL_SEQUENCE_BIT != 0 {
             let last = self.node.applied(SITE_LOCAL_ROUTES_SET, self.node.me()).map_or(0, |head| head.seq);
             let first;
             (first, then) = split_callback_awaiting_both(then);
-            self.when_change_replicated(SITE_LOCAL_ROUTES_SET, last, now, first);
+            self.when_change_replicated(SITE_LOCAL_ROUTES_SET, last, now, (first, is_suback));
         }
         let sequence = sequence & !SITE_LOCAL_SEQUENCE_BIT;
-        self.waiting.entry((set, sequence)).or_default().push(then);
+        self.waiting.entry((set, sequence)).or_default().push((then, is_suback));
         self.node.await_settled(set, sequence, now);
     }
 
@@ -303,6 +311,13 @@ impl SetReplication {
             self.parked.remove(incarnation_id);
             effects.abandoned.extend(self.handle_gone(incarnation_id, context, &mut effects.confirmed, now));
         }
+        self.held_acks.release(&self.node, context, |ack, missing| match ack {
+            HeldAck::Route(then) => effects.routed.push((then, missing)),
+            HeldAck::Retained(receipt) => {
+                context.counters.retained_unconfirmed.inc_by(u64::from(missing > 0));
+                effects.confirmed.push(receipt);
+            }
+        });
         effects.restarted = std::mem::take(&mut self.restarted);
         effects
     }
@@ -342,12 +357,14 @@ impl SetReplication {
             }
             Event::Settled { set, seq, missed } => {
                 if let RETAINED_SET | SITE_LOCAL_RETAINED_SET = set {
-                    effects
-                        .confirmed
-                        .extend(self.retained_waiters[usize::from(set != RETAINED_SET)].settle(seq));
+                    let receipt = self.retained_waiters[usize::from(set != RETAINED_SET)].settle(seq);
+                    receipt.into_iter().for_each(|it| self.held_acks.hold(set, seq, HeldAck::Retained(it)));
                 }
-                for then in self.waiting.remove(&(set, seq)).into_iter().flatten() {
-                    effects.routed.push((then, missed.len()));
+                for (then, is_suback) in self.waiting.remove(&(set, seq)).into_iter().flatten() {
+                    match is_suback {
+                        true => self.held_acks.hold(set, seq, HeldAck::Route(then)),
+                        false => effects.routed.push((then, missed.len())),
+                    }
                 }
             }
             Event::Member { replica: incarnation_id, from, to } => {
@@ -474,12 +491,12 @@ impl SetReplication {
 }
 
 impl ReplicatedSets {
-    /// Like [`ReplicatedSets::when_route_replicated`], for a change of any set. The returned channel is closed when the wait is over.
+    /// Returns a channel that is closed when the reachable nodes have a change of a set, or have missed their time.
     pub(crate) fn settled(&self, set: SetId, sequence: u64, now: Instant) -> watch::Receiver<()> {
         let (waiting, settled) = watch::channel(());
-        let then = Box::new(move |_| drop(waiting));
+        let then: WhenSettled = Box::new(move |_| drop(waiting));
         self.with_replication(now, |replication| {
-            replication.when_change_replicated(set, sequence, now, then)
+            replication.when_change_replicated(set, sequence, now, (then, false))
         });
         settled
     }

@@ -8,10 +8,11 @@ use std::time::{Duration, Instant};
 
 use rumormq_gossip::{Entry, MemberState, SetId, Stamp, Winner};
 use rumormq_machine::clock;
-use rumormq_stream::{Receipt, confirm_all};
+use rumormq_stream::Receipt;
 use rumormq_wire::gossip::{RETAINED_SET, SITE_LOCAL_RETAINED_SET};
 
 use super::ReplicatedSets;
+use super::held_acks::HeldAck;
 use super::interest::SITE_LOCAL_SEQUENCE_BIT;
 use super::replication::SetReplication;
 use crate::cluster::host::{Host, HybridTime, RetainedSource, RetainedWrite};
@@ -138,7 +139,7 @@ impl ReplicatedSets {
         });
     }
 
-    /// Confirms `receipt` when every live node that can be reached has the message, or after `puback_timeout`.
+    /// Confirms `receipt` when the other members have the message. A [slow one](super::held_acks) has `puback_timeout` for that.
     pub fn confirm_when_retained_replicated(&self, retained: RetainedWrite, receipt: Receipt, now: Instant) {
         self.with_replication(now, |replication| {
             let (is_local, sequence) = (
@@ -218,24 +219,25 @@ impl ReplicatedSets {
         self.context.config.gossip.tombstone_ttl.max(self.context.config.forward.age)
     }
 
-    /// Returns whether a publish waits until other nodes have its retained message.
-    pub(crate) fn has_retained_waiters(&self) -> bool {
-        self.replication.lock().retained_waiters.iter().any(|waiters| !waiters.is_empty())
+    /// Returns whether a retained publish or a late SUBACK waits for other nodes.
+    pub(crate) fn has_waiting_acks(&self) -> bool {
+        let replication = self.replication.lock();
+        !replication.held_acks.is_empty()
+            || replication.retained_waiters.iter().any(|waiters| !waiters.is_empty())
     }
 
-    /// Confirms publishers that have waited for `puback_timeout` for other nodes to have their retained messages.
-    pub(crate) fn release_retained_waiters(&self, now: Instant) {
+    /// Ends the wait for slow nodes of the retained publishes that have waited for `puback_timeout`. Also releases the
+    /// acknowledgements that have waited for a verdict.
+    pub(crate) fn release_waiting_acks(&self, now: Instant) {
         let patience =
             self.context.config.puback_timeout + 2 * self.context.round_trip() + self.retained_gathering();
-        let released: Vec<_> = self
-            .replication
-            .lock()
-            .retained_waiters
-            .iter_mut()
-            .flat_map(|it| it.release(now, patience))
-            .collect();
-        self.context.counters.retained_unconfirmed.inc_by(released.len() as u64);
-        confirm_all(released, now);
+        self.with_replication(now, |SetReplication { retained_waiters, held_acks, .. }| {
+            for (set, waiters) in [RETAINED_SET, SITE_LOCAL_RETAINED_SET].into_iter().zip(retained_waiters) {
+                for (sequence, receipt) in waiters.release(now, patience) {
+                    held_acks.hold(set, sequence, HeldAck::Retained(receipt));
+                }
+            }
+        });
     }
 }
 

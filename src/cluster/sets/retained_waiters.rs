@@ -27,13 +27,13 @@ impl RetainedPublishWaiters {
         self.waiting.remove(&sequence).map(|(_, receipt)| receipt)
     }
 
-    /// Removes the publishers that have waited for longer than `patience`, and returns their receipts.
-    pub fn release(&mut self, now: Instant, patience: Duration) -> Vec<Receipt> {
+    /// Removes the publishers that have waited for longer than `patience`, and returns their numbers and receipts.
+    pub fn release(&mut self, now: Instant, patience: Duration) -> Vec<(u64, Receipt)> {
         let mut released = Vec::new();
         while let Some(first) = self.waiting.first_entry()
             && now.saturating_duration_since(first.get().0) >= patience
         {
-            released.push(first.remove().1);
+            released.push((*first.key(), first.remove().1));
         }
         released
     }
