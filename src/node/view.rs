@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use rumormq_access::bans::{Ban, BanTarget};
 use rumormq_custody::saver::{DISK_HANGS_AFTER, DISK_STALLS_AFTER};
 use rumormq_gossip::{Head, IncarnationId, LaneStatus, MemberState as State, MemberStatus, NodeName};
-use rumormq_machine::{clock, spawn};
+use rumormq_machine::clock;
 use rumormq_mqtt::message::Message;
 use rumormq_mqtt::topic::Topic;
 use rumormq_router::observation::top_topics::{Counted, CountsFull};
@@ -373,9 +373,7 @@ impl NodeView for NodeApiBackend {
             return Err(ForgetRefused::Answers);
         }
         tracing::info!(member = %name, "the operator has the member forgotten");
-        let cluster = self.cluster.clone();
-        let forgetting = spawn(async move { cluster.replicas.forget(&name).await });
-        Ok(Box::pin(async move { forgetting.await.unwrap_or_default() }))
+        Ok(Box::pin(self.cluster.replicas.forget(&name)))
     }
 
     fn metrics(&self) -> String {

@@ -7,7 +7,7 @@ use rumormq_storage::backlog::{LossReport, UnknownLoss};
 use super::{
     ClusterTables, UserOrBanRestoreError, bans, edges, invitations, queues, revisions, user_rights, users,
 };
-use crate::cluster::sets::TAKEOVER_RECORD_KEY_PREFIX;
+use crate::cluster::sets::{FORGET_ORDER_KEY_PREFIX, TAKEOVER_RECORD_KEY_PREFIX};
 
 /// The time for which [`TombstoneRetention::Month`] keeps a key, in milliseconds.
 pub(super) const TOMBSTONE_MONTH_TTL_MS: u64 = 30 * 24 * 3600 * 1000;
@@ -101,7 +101,8 @@ const CLUSTER_TABLE_SPECS: &[ClusterTableSpec] = {
         table(invitations::MISSED_INVITATION_KEY_PREFIX, AnyLaterWrite, Month, T::apply_missed_invitation_row),
         table(LossReport::PREFIX, AnyLaterWrite, Month, apply_loss_report),
         table(UnknownLoss::PREFIX, AnyLaterWrite, Month, apply_unknown_loss),
-        table(TAKEOVER_RECORD_KEY_PREFIX, AnyLaterWrite, Month, |_, row| Some(row.stamp.ms().saturating_add(TOMBSTONE_MONTH_TTL_MS))),
+        table(TAKEOVER_RECORD_KEY_PREFIX, AnyLaterWrite, Month, keep_for_a_month),
+        table(FORGET_ORDER_KEY_PREFIX, AnyLaterWrite, Month, keep_for_a_month),
     ]
 };
 
@@ -144,6 +145,7 @@ impl AccessRowKind {
             LossReport::PREFIX,
             UnknownLoss::PREFIX,
             TAKEOVER_RECORD_KEY_PREFIX,
+            FORGET_ORDER_KEY_PREFIX,
         ];
         if is_in(&[users::USER_KEY_PREFIX, user_rights::USER_RIGHTS_KEY_PREFIX, bans::BAN_KEY_PREFIX]) {
             AccessRowKind::UserOrBan
@@ -167,6 +169,11 @@ impl ClusterTableRow<'_> {
         serde_json::from_slice::<serde::de::IgnoredAny>(self.value)?;
         Ok(Vec::from_iter(is_wanted.then(|| (self.key.to_owned(), self.value.to_vec()))))
     }
+}
+
+/// Applies a row that only the cluster reads.
+fn keep_for_a_month(_: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {
+    Some(row.stamp.ms().saturating_add(TOMBSTONE_MONTH_TTL_MS))
 }
 
 fn apply_operator_team_row(tables: &ClusterTables, row: ClusterTableRow<'_>) -> Option<u64> {

@@ -101,8 +101,7 @@ impl ForgetNodeArgs {
         let when = if done {
             ""
         } else {
-            " as soon as its sessions are taken over, and all other members are there or forgotten, too; \
-             run the command again if the node that you have asked restarts first"
+            " as soon as its sessions are taken over, and all other members are there or forgotten, too"
         };
         print(&format!("{node} is forgotten{when}"))
     }

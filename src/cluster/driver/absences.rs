@@ -44,6 +44,7 @@ impl Cluster {
         self.remove_left_peers(now);
         self.sets.replicate_loss_report(now);
         self.replicas.withdraw_own_notices(now);
+        self.replicas.review_forget_orders(now);
     }
 
     /// Returns the stopped members for which nothing waits, and on which nothing waits for other nodes.

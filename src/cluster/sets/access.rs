@@ -13,6 +13,9 @@ use serde::{Deserialize, Serialize};
 
 use super::ReplicatedSets;
 
+/// The prefix of the key of an operator's order to forget a member. The member's name follows.
+pub const FORGET_ORDER_KEY_PREFIX: &str = "forget/";
+
 /// Longest time that an operator waits for a change, such as a ban, to reach other nodes.
 const ACCESS_REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);
 

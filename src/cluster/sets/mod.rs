@@ -45,7 +45,7 @@ use crate::cluster::context::ClusterContext;
 use crate::cluster::delivery::forward::ForwardStreams;
 use crate::cluster::observe::ConvergenceTracker;
 
-pub use access::AccessWatermark;
+pub use access::{AccessWatermark, FORGET_ORDER_KEY_PREFIX};
 pub use claims::{Claim, ClaimValue, OwnClaimResult, RequestedSessionKind};
 pub use health_watch::ClusterStatusWatcher;
 use interest::SITE_LOCAL_SEQUENCE_BIT;

@@ -19,6 +19,7 @@
 //! | neither its disk nor a current replica has it | its next incarnation, or the node that forgets it, reports a loss | `gaps` |
 //! | a run is on a node that lacks its block | that node fetches the block from any other. No node deletes a block that another one has still to fetch | `blocks` |
 //! | it stops or leaves | it waits until its replica and those that it keeps are in two places again, or are taken over | `parting` |
+//! | an operator has it forgotten | a row orders its keeper to take over, and then all nodes to drop it | `forgetting`, `parting` |
 //!
 //! Nodes ask each other in rounds (`questions`), and answer in `answering`. The state machines of
 //! [`custody`](rumormq_custody) decide.
@@ -27,6 +28,7 @@
 
 mod answering;
 mod blocks;
+mod forgetting;
 mod gaps;
 mod kept;
 mod lost_sessions;
@@ -107,6 +109,7 @@ pub struct Replicas {
     blocks: blocks::BlockExchange,
     /// The members that leave or are to be forgotten, for as long as a node asks about them.
     given_up: Mutex<ExpiringMap<NodeName, ()>>,
+    removals: forgetting::RunningRemovals,
     /// The peers that have confirmed this node's stop.
     told_of_stop: OnceLock<Vec<IncarnationId>>,
     /// A random number that identifies this process. It is gossiped under the key [`PROCESS_IDENTITY_KEY`].
@@ -163,6 +166,7 @@ impl Replicas {
             gaps: Default::default(),
             blocks: Default::default(),
             given_up: Mutex::new(ExpiringMap::new(MEMBERS_BEING_FORGOTTEN_MAX, WhenFull::ReplaceEarliest)),
+            removals: Default::default(),
             told_of_stop: OnceLock::new(),
             process: getrandom::u64().unwrap_or_default(),
             life_steps: Mutex::default(),

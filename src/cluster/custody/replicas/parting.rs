@@ -88,9 +88,9 @@ impl Replicas {
 
     /// Removes a node that will not come back from the cluster, as if it had left. Its keeper takes over first. Any
     /// unreachable member may be that keeper, so this waits until each is back or is being forgotten, too.
-    pub async fn forget(&self, name: &NodeName) {
+    pub(super) async fn remove_member(&self, name: &NodeName) {
         if self.possible_keepers(name).iter().any(|it| self.context.is_member_responsive(it) == Some(false)) {
-            tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back, and run `rumormq forget` again if this node restarts first");
+            tracing::warn!(member = %name, "the member is forgotten only when all other members are back or forgotten, too: bring them back");
         }
         let (mut asker, mut takeover) =
             (PeerQuestionRounds::new(self, QuestionRoundPauseRange::PROMPT), DepartedNodeTakeover::default());
