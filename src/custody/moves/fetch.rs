@@ -28,6 +28,9 @@ pub(super) struct Fetch {
     /// The node from which the session has come.
     source: Option<IncarnationId>,
     is_found: bool,
+    is_claim_hidden: bool,
+    /// Whether another node has claimed the session since. That stays true if its claim is taken back.
+    is_superseded: bool,
     result: FetchResult,
     /// The connections that wait for the session. The last one gets it.
     waiters: Vec<u64>,
@@ -66,6 +69,8 @@ impl Fetch {
             answers: Vec::new(),
             source: None,
             is_found: false,
+            is_claim_hidden: false,
+            is_superseded: false,
             result: FetchResult::default(),
             waiters: Vec::new(),
         }
@@ -79,8 +84,18 @@ impl Fetch {
         self.waiters.last().copied()
     }
 
+    pub fn is_superseded(&self) -> bool {
+        self.is_superseded
+    }
+
     pub fn is_searching(&self) -> bool {
         self.stage == Stage::Searching
+    }
+
+    /// Returns whether the session may be on its way here, so that this node must not deny it. Two nodes whose claims are
+    /// hidden would wait for each other's answers.
+    pub fn may_bring_session(&self) -> bool {
+        !(self.is_searching() && self.is_claim_hidden)
     }
 
     pub fn is_taking(&self) -> bool {
@@ -134,11 +149,12 @@ impl Fetch {
     }
 
     /// Goes on with the search, unless another node has claimed the session.
-    pub fn review(&mut self, is_superseded: bool, agenda: &mut Agenda) {
+    pub fn review(&mut self, is_owned_elsewhere: bool, agenda: &mut Agenda) {
+        self.is_superseded |= is_owned_elsewhere && self.claim.is_some();
         let (Stage::Searching, Some(search), Some(claim)) = (self.stage, &self.search, &self.claim) else {
             return;
         };
-        match is_superseded {
+        match self.is_superseded {
             true => self.end_search(agenda),
             false => self
                 .request
@@ -155,6 +171,7 @@ impl Fetch {
         agenda: &mut Agenda,
     ) -> Option<Intake> {
         let search = self.search.as_mut().expect("a view is for a search");
+        self.is_claim_hidden = view.is_claim_hidden;
         view.is_claim_settled = !self.settling.is_open(agenda);
         view.own_claim = if departs { Stamp::default() } else { view.own_claim };
         match search.poll(&view, agenda.now) {

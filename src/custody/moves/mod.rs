@@ -130,9 +130,8 @@ impl Moves {
     /// Handles the claim that this node has written for a fetch.
     pub fn handle_claimed(&mut self, client: &str, number: u64, claim: FetchClaim, now: Instant) {
         self.agenda.advance_to(now);
-        let fetch = self.sessions.get_mut(client).and_then(|it| it.fetch.as_mut());
-        if let Some(fetch) = fetch.filter(|it| it.number == number) {
-            fetch.handle_claimed(claim, &mut self.agenda);
+        if let Some(session) = self.sessions.get_mut(client) {
+            session.handle_claimed(number, claim, &mut self.agenda);
             self.review(client);
         }
     }
@@ -190,6 +189,21 @@ impl Moves {
             HandoverMessage::Fence { token } => self.answer_fence(from, token, None),
             HandoverMessage::FenceAfter { token, owner, routes } => {
                 self.answer_fence(from, token, Some((owner, routes.into_iter().max().unwrap_or(0))))
+            }
+            // An offer must not wait among the inputs: the search would see the acknowledgement that has followed it.
+            HandoverMessage::Holding { id, offer, claim } if self.is_awaited(&id) => {
+                let (session, agenda) = self.session(&id);
+                session.handle_answer(
+                    from.clone(),
+                    Some(SessionOffer { node: from.clone(), number: offer, claim }),
+                    agenda,
+                );
+                self.review(&id);
+            }
+            HandoverMessage::Nothing { id } if self.is_awaited(&id) => {
+                let (session, agenda) = self.session(&id);
+                session.handle_answer(from.clone(), None, agenda);
+                self.review(&id);
             }
             _ if self.inputs.len() >= WAITING_MESSAGES_MAX => {}
             message => self.inputs.push_back(Input::Message(from.clone(), message)),
@@ -290,9 +304,9 @@ impl Moves {
         self.fetch(client).is_some_and(|it| !it.is_finished())
     }
 
-    /// Returns whether a connection is the last one that has asked for the session. That one gets it.
+    /// Returns whether a connection gets the session: it is the last one that has asked for it, also on other nodes.
     pub fn is_last_waiter(&self, client: &str, waiter: u64) -> bool {
-        self.fetch(client).is_some_and(|it| it.last_waiter() == Some(waiter))
+        self.fetch(client).is_some_and(|it| it.last_waiter() == Some(waiter) && !it.is_superseded())
     }
 
     /// Returns whether any session is being fetched.
@@ -373,16 +387,16 @@ impl Moves {
     fn process_message(&mut self, from: IncarnationId, message: HandoverMessage) {
         match message {
             HandoverMessage::Holding { id, offer, claim } => {
-                let offer = SessionOffer { node: from, number: offer, claim };
-                self.with_session(&id, |session, agenda| session.handle_offer(offer, agenda));
-            }
-            HandoverMessage::Nothing { id } => {
-                self.with_session(&id, |session, agenda| session.handle_denial(from, agenda))
+                let offer = SessionOffer { node: from.clone(), number: offer, claim };
+                self.with_session(&id, |session, agenda| session.handle_answer(from, Some(offer), agenda));
+                self.review(&id);
             }
             HandoverMessage::Ask { id } => self.with_session(&id, |session, agenda| {
-                if let Some(departure) = &mut session.departure {
+                if let Some(departure) = session.departure.as_mut().filter(|it| !it.is_new()) {
                     departure.handle_ask(&from, agenda);
-                } else if session.fetch.is_none() && agenda.peer_questions < OPEN_PEER_QUESTIONS_MAX {
+                } else if !session.fetch.as_ref().is_some_and(Fetch::may_bring_session)
+                    && agenda.peer_questions < OPEN_PEER_QUESTIONS_MAX
+                {
                     let (client, call) = (session.client.clone(), SessionCall::AnswerAsk(from.clone()));
                     agenda.call(Requester::Peer(from, PeerQuestion::Ask(client.clone())), client, call);
                 }

@@ -46,24 +46,26 @@ impl SessionMoves {
         }
     }
 
-    pub fn handle_offer(&mut self, offer: SessionOffer, agenda: &mut Agenda) {
-        // A holder that offers its session again may have given up the running transfer.
-        self.intakes.iter_mut().filter(|it| it.offer.node == offer.node).for_each(|it| it.doubt(agenda));
-        match self.fetch.as_mut().filter(|it| !it.is_finished()) {
-            Some(fetch) => {
-                fetch.handle_answer(offer.node.clone(), Some(offer));
-                self.review_if_searching(agenda);
-            }
-            None => self.merge(vec![offer], agenda),
+    /// Handles the claim for the fetch with this number. Review the session then.
+    pub fn handle_claimed(&mut self, number: u64, claim: FetchClaim, agenda: &mut Agenda) {
+        if let Some(fetch) = self.fetch.as_mut().filter(|it| it.number == number) {
+            // A running review may have read the claim before this one.
+            self.review.cancel(agenda);
+            fetch.handle_claimed(claim, agenda);
         }
     }
 
-    pub fn handle_denial(&mut self, from: IncarnationId, agenda: &mut Agenda) {
-        self.fetch
+    /// Handles a node's offer, or with `None` its denial. Review the session then.
+    pub fn handle_answer(&mut self, from: IncarnationId, offer: Option<SessionOffer>, agenda: &mut Agenda) {
+        // A holder that offers its session again may have given up the running transfer.
+        self.intakes
             .iter_mut()
-            .filter(|it| !it.is_finished())
-            .for_each(|it| it.handle_answer(from.clone(), None));
-        self.review_if_searching(agenda);
+            .filter(|it| it.offer.node == from && offer.is_some())
+            .for_each(|it| it.doubt(agenda));
+        match self.fetch.as_mut().filter(|it| !it.is_finished()) {
+            Some(fetch) => fetch.handle_answer(from, offer),
+            None => self.merge(Vec::from_iter(offer), agenda),
+        }
     }
 
     pub fn handle_step(

@@ -33,7 +33,11 @@ impl Handovers {
                 || self.sets.acknowledged_by(SESSION_CLAIMS_SET, start) >= sequence;
             SearchedNode { verdict: context.verdict(start), has_claim, stand_ins }
         };
-        let mut view = SessionSearchView { is_revived, ..SessionSearchView::default() };
+        let mut view = SessionSearchView {
+            is_revived,
+            is_claim_hidden: self.sets.session_owner(id).is_none(),
+            ..SessionSearchView::default()
+        };
         while let Some(start) = holders.pop() {
             let node = describe(&start, self.stand_ins(id, &start));
             let is_new = |it: &&IncarnationId| node.verdict == Verdict::Dead && !view.nodes.contains_key(*it);

@@ -1,8 +1,8 @@
 //! The search for a session that this node has claimed: whom to ask, which offer to take, and when there is none.
 //!
 //! Invariant: the search passes over a node that may have the session only if that node has answered or is
-//! [dead](Verdict::Dead). So the client waits for a starved owner, and does not get a new session or an older copy. An
-//! acknowledgement of the claim without an offer counts as an answer after `patience`. Other sites need not acknowledge.
+//! [dead](Verdict::Dead). So the client waits for a starved owner, and does not get a new session or an older copy. A keeper
+//! does not answer for a living node, so that node's offer counts as its answer, too.
 //!
 //! | the search waits for | until |
 //! |---|---|
@@ -66,6 +66,8 @@ pub struct SessionSearchView {
     pub is_claim_settled: bool,
     /// Whether this node may lack the claims of a member that is not dead, and has not acknowledged this one.
     pub may_lack_claims: bool,
+    /// Whether a newer claim hides that of this node, and was taken back. Then no node owns the session.
+    pub is_claim_hidden: bool,
     /// The claim of the copy that this node has. Older offers are merged into that copy later.
     pub own_claim: Stamp,
     /// Whether this node has just continued the session from the replica of a dead node.
@@ -117,6 +119,7 @@ struct Dialogue {
     offer: Option<SessionOffer>,
     has_offered: bool,
     has_denied: bool,
+    was_alive: bool,
     /// Whether the node's session is of no use, so that its offers count as denials.
     is_unusable: bool,
 }
@@ -168,7 +171,7 @@ impl SessionSearch {
                 self.ask(awaited, now)
             };
         }
-        self.drop_offers_of_dead(view);
+        self.drop_outdated_answers(view);
         let likely = self.living_holders_and_stand_ins(view);
         let is_offered = likely.iter().any(|it| self.offers().any(|offer| offer.node == *it));
         let is_awaited = |it: &&IncarnationId| {
@@ -183,7 +186,7 @@ impl SessionSearch {
         }
         let is_continued = self.is_revived && !self.holders.is_empty() && self.holders.is_disjoint(&likely);
         if !is_offered && !is_continued {
-            let awaited = self.awaited_members(view, now);
+            let awaited = self.awaited_members(view);
             let awaits_claim =
                 self.goal == SessionSearchGoal::Possible && !view.is_claim_settled && !is_overdue;
             if !awaited.is_empty() || awaits_claim || view.may_lack_claims {
@@ -239,8 +242,11 @@ impl SessionSearch {
         self.nodes.values().filter(|it| !it.is_unusable).filter_map(|it| it.offer.as_ref())
     }
 
-    fn drop_offers_of_dead(&mut self, view: &SessionSearchView) {
+    fn drop_outdated_answers(&mut self, view: &SessionSearchView) {
         for (start, node) in &mut self.nodes {
+            // A node that has fallen silent may have fetched the session since, with a claim that has not come here.
+            let was_alive = std::mem::replace(&mut node.was_alive, view.verdict(start) == Verdict::Alive);
+            node.has_denied &= !was_alive || node.was_alive;
             if node.offer.take_if(|_| view.verdict(start) == Verdict::Dead).is_some() {
                 self.holders.insert(start.clone());
             }
@@ -261,13 +267,12 @@ impl SessionSearch {
     }
 
     /// Returns the members that may have a session whose holders have none.
-    fn awaited_members(&self, view: &SessionSearchView, now: Instant) -> Vec<IncarnationId> {
+    fn awaited_members(&self, view: &SessionSearchView) -> Vec<IncarnationId> {
         let mut members =
             if self.goal == SessionSearchGoal::Known { view.members.clone() } else { Vec::new() };
         members.retain(|it| {
             !(self.has_answered(it)
                 || view.verdict(it) == Verdict::Dead
-                || self.has_had_time(it, view, now)
                 || view.has_claim(it) && self.keeps_offered_session(it, view))
         });
         members

@@ -55,6 +55,7 @@ impl View {
             may_lack_claims: self.may_lack_claims,
             own_claim: self.own_claim,
             is_revived: self.is_revived,
+            is_claim_hidden: false,
         }
     }
 }
