@@ -4,10 +4,12 @@
 //! |---|---|
 //! | [`harness`] | runs nodes, clients and faults, and records a history |
 //! | [`checker`] | judges a history |
+//! | [`model`] | tests the machine of moves alone, in many more histories |
 //! | [`scenarios`] | has the tests: scripts, fixed schedules of faults, and the random search |
 //!
 //! CONTRIBUTING.md says how to search for findings and how to look at one.
 
 mod checker;
 mod harness;
+mod model;
 mod scenarios;
