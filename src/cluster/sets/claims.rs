@@ -424,3 +424,27 @@ impl ReplicatedSets {
         self.session_owner(id).filter(|claim| claim.owner != me)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use rumormq_gossip::Incarnation;
+
+    use super::*;
+
+    fn claim(stamp: u64, value: ClaimValue) -> Claim {
+        let owner =
+            IncarnationId { name: NodeName::parse("a@h").expect("a name"), incarnation: Incarnation(1) };
+        Claim { owner, stamp: Stamp(stamp), value }
+    }
+
+    /// The node with the session may see only the last of several claims.
+    #[test]
+    fn a_void_will_stays_void_after_further_claims() {
+        let first =
+            ClaimValue::discarding_older_sessions(Some(&claim(3, ClaimValue::default())), Stamp(7), true);
+        assert_eq!((first.discard_below, first.cancel_wills_below), (Stamp(7), Stamp(7)));
+        let next = claim(11, ClaimValue::discarding_older_sessions(Some(&claim(9, first)), Stamp(8), false));
+        assert!(next.discards(Stamp(3)) && next.cancels_will(Stamp(3)));
+        assert!(next.discards(Stamp(9)) && !next.cancels_will(Stamp(9)), "the client has waited for its end");
+    }
+}

@@ -29,7 +29,7 @@ const PATIENCE: Millis = 300_000;
 const POOR: Line = Line { delay: 40, loss: 0.1, rate: 100 };
 /// The event `stutter`: a virtual machine that hardly gets its processor. Computation takes no time here, so the
 /// 30 ms of a real turn become a few, which end in the middle of an exchange with other nodes.
-const STUTTER: Starvation = Starvation { runs: 1..8, rests: 1_000..2_000 };
+pub const STUTTER: Starvation = Starvation { runs: 1..8, rests: 1_000..2_000 };
 /// A node that answers everything, but late.
 const SLOW_NODE: Starvation = Starvation { runs: 5..20, rests: 50..300 };
 /// The delays of the tasks of any real machine, and of one that is starved.

@@ -60,3 +60,15 @@ fn an_older_data_directory_loses_nothing() {
 fn clients_that_stay_connected_in_a_long_split_get_nothing_twice() {
     survive(true, &[(0, Fault::Cut, 1, 90_000)]);
 }
+
+#[test]
+#[ignore = "slow"]
+fn clients_that_leave_a_starved_node_get_nothing_twice() {
+    survive(true, &[(0, Fault::Stutter, 1, 30_000)]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn clients_that_have_left_a_suspended_node_get_nothing_twice_if_their_new_node_is_killed() {
+    survive(true, &[(0, Fault::Pause, 1, 20_000), (23_500, Fault::Kill, 2, 10_000)]);
+}

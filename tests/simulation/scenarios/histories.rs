@@ -4,7 +4,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use rumormq::config::Config;
+use rumormq::admin::RecordsSearch;
+use rumormq::admin::view::joined_gaps;
+use rumormq::config::{Config, TopicFilter};
 use support::random::Random;
 
 use crate::checker::CLOCKS_KNOWN;
@@ -15,7 +17,7 @@ use crate::harness::isolation::{isolated, run_if_isolated, setting};
 use crate::harness::operator::{Fault, Step};
 use crate::harness::scenario::{Room, Scenario};
 use crate::harness::script::{Client, SOON, Script};
-use crate::harness::world::{HostId, Millis};
+use crate::harness::world::{EPOCH_MS, HostId, Millis};
 use crate::scenarios::rules::lasting;
 use crate::scenarios::search::{judge, judged, run_seeds};
 
@@ -117,6 +119,51 @@ fn a_reader_that_falls_behind_max_bytes_is_told_of_one_gap() {
         assert!(missed < oldest, "no record has ended");
         assert_eq!(after, Vec::from_iter(oldest..=LAST));
     });
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_gap_of_a_lost_node_covers_its_time_out_of_range() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |config| declare(config, ""));
+        let now_us = |script: &Script| (EPOCH_MS + script.nodes.world.now()) * 1000;
+        publish(script, 3, 0..10);
+        script.nodes.world.run(6 * SOON);
+        script.separate(&[3], &[1, 2], true);
+        let left = now_us(script);
+        for number in 10..30 {
+            publish(script, 3, number..number + 1);
+            script.nodes.world.run(1_000);
+        }
+        script.nodes.world.power_off(3);
+        let ended = now_us(script);
+        assert!(script.nodes.forget(3));
+        script.nodes.remove(3);
+        script.nodes.world.run(6 * SOON);
+        let search = RecordsSearch {
+            history: "farm".to_owned(),
+            filter: TopicFilter::parse("farm/#").expect("a filter"),
+            floor: left - 3_600_000_000,
+            through: now_us(script),
+            last: None,
+            is_by_topic: false,
+            limit: 100,
+            payload_max: 10,
+        };
+        let page = script.nodes.inspect(1, |it| it.records(search)).ok().expect("a page");
+        let [gap] = joined_gaps(page.gaps)[..] else { panic!("not one gap") };
+        assert_eq!((page.messages.len(), gap.possible), (10, true));
+        assert!(
+            (left - 15_000_000..=left).contains(&gap.after_us) && gap.until_us >= ended,
+            "{gap:?} for {left} to {ended}"
+        );
+    });
+}
+
+#[test]
+#[ignore = "slow"]
+fn readers_keep_the_order_beside_a_starved_node() {
+    read_through(&[(0, Fault::Stutter, 2, 20_000), (25_000, Fault::Stutter, 1, 20_000)]);
 }
 
 /// Judges three nodes and the [`READERS`] through these faults. Each has the time before it, its node, and how long it lasts.

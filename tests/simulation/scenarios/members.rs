@@ -152,6 +152,26 @@ fn a_dead_machine_that_is_forgotten_causes_one_notice_without_a_number() {
 
 #[test]
 #[ignore = "slow"]
+fn forget_completes_although_the_node_that_was_asked_restarts() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        script.nodes.world.power_off(3);
+        script.nodes.world.kill(2);
+        script.nodes.world.run(2 * SOON);
+        forget(script, 3);
+        script.nodes.world.run(SOON);
+        assert!(script.state(1, 3).is_some(), "node 2 may be the keeper, so the order waits");
+        script.nodes.world.kill(1);
+        script.start(1);
+        script.start(2);
+        script.awaits("the removal", 12 * SOON, |script| {
+            [1, 2].iter().all(|it| script.state(*it, 3).is_none())
+        });
+    });
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_notice_withdraws_itself_when_the_machine_is_back_with_its_disk() {
     isolated(|seed| {
         let script = &mut Script::new(seed, 3, |_| {});

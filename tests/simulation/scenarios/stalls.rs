@@ -1,7 +1,11 @@
-//! Publishers do not wait for a stream that cannot send.
+//! The waits of clients for a stream that cannot send, and for a node that is silent or starved.
+
+use rumormq::admin::view::MemberState;
+use rumormq::codec::packet::QoS;
 
 use crate::harness::isolation::isolated;
-use crate::harness::script::{SOON, Script};
+use crate::harness::operator::STUTTER;
+use crate::harness::script::{Client, SOON, Script};
 use crate::scenarios::laws::{gets, leave_session, lost, publish, stop};
 use crate::scenarios::rules::lasting;
 
@@ -48,5 +52,46 @@ fn a_puback_waits_one_second_for_a_silent_node() {
         script.publish(&publisher, "t", "0", false);
         let waited = script.nodes.world.now() - began;
         assert!((900..1500).contains(&waited), "{waited} ms");
+    });
+}
+
+/// Lets a client of node 1 make a change while node 3 is suspended.
+fn is_acknowledged_only_after_a_verdict(change: fn(&Client)) {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let client = script.client(1, "c");
+        script.nodes.world.pause(3);
+        change(&client);
+        script.awaits("the acknowledgement", 2 * SOON, |_| client.answers() > 1);
+        assert_eq!(script.state(1, 3), Some(MemberState::Dead));
+    });
+}
+
+#[test]
+fn a_suback_waits_for_a_silent_node_until_it_is_dead() {
+    is_acknowledged_only_after_a_verdict(|client| client.add_filter("t"));
+}
+
+#[test]
+fn a_retained_puback_waits_for_a_silent_node_until_it_is_dead() {
+    is_acknowledged_only_after_a_verdict(|client| client.retain("t", "on", QoS::AtLeastOnce));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_starved_node_has_each_subscription_that_was_acknowledged() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        let (subscriber, publisher) = (script.client(1, "s"), script.client(3, "p"));
+        script.nodes.world.starve(3, Some(STUTTER));
+        for (answers, topic) in ["a", "b", "c", "d", "e", "f"].into_iter().enumerate() {
+            subscriber.add_filter(topic);
+            script.awaits("SUBACK", 6 * SOON, |_| subscriber.answers() > 1 + answers);
+            if script.state(1, 3) != Some(MemberState::Dead) {
+                publisher.send(topic, topic);
+                script.awaits(topic, 6 * SOON, |_| subscriber.has_got(topic));
+            }
+        }
+        assert!(subscriber.messages() > 0, "the node was dead all the time");
     });
 }

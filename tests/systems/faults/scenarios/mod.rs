@@ -9,6 +9,7 @@ mod crashes;
 mod figures;
 mod flapping;
 mod loss;
+mod moves;
 mod partial;
 mod pauses;
 mod random;
