@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use rumormq_custody::SessionCatchUpRange;
 use rumormq_custody::event::{SessionChange, SessionEvent};
+use rumormq_custody::{SessionCatchUpRange, SessionStreamPosition};
 use rumormq_gossip::Stamp;
 use rumormq_machine::clock::{self, InstantWallConverter};
 use rumormq_session::saved::SavedSessionState;
@@ -14,7 +14,7 @@ use super::SessionInstaller;
 use super::install::SessionSnapshotSource;
 use crate::broker::persistence::RestoredSession;
 use crate::broker::record::{SessionRecordSnapshot, SessionSnapshotHeader};
-use crate::cluster::host::{MalformedSession, ReplicatedSession};
+use crate::cluster::host::{MalformedSession, ReplicatedSession, RevivalReason};
 
 impl SessionInstaller {
     pub(crate) fn restore_session(&self, restored: RestoredSession) -> Result<(), MalformedSession> {
@@ -57,7 +57,7 @@ impl SessionInstaller {
     pub(crate) fn revive(
         &self,
         replicated: &ReplicatedSession,
-        claim: Stamp,
+        reason: RevivalReason,
         id: &str,
     ) -> Result<bool, MalformedSession> {
         let cluster = self.context.cluster().ok_or(MalformedSession)?;
@@ -79,12 +79,18 @@ impl SessionInstaller {
             (image, replica.positions(), starts, replica.head.of.clone())
         };
         // The session has to read what other nodes sent to the lost node after the last update of the replica.
-        let part = SessionCatchUpRange {
+        let mut part = SessionCatchUpRange {
             former: of.name.as_str().to_owned(),
             claim: image.head.claim,
             filters: SessionRecordSnapshot::read(&image.head.record)?.into_record()?.unshared_filters(),
             after: cluster.sets.origins.stream_positions_by_origin(&positions, &of),
         };
+        let is_own = of.name == *cluster.context.name_of_node();
+        let may_still_run = !is_own && !cluster.context.has_seen_end_of(&of.name, clock::now());
+        // A node that still runs has given newer publishes to its copy of the session. Its later ones wait for the merge.
+        if may_still_run && reason == RevivalReason::Claim {
+            part.after.insert(origin_id_of(&of), SessionStreamPosition { sequence: u64::MAX, from: 0 });
+        }
         if cluster.context.is_far(&of.name) {
             let Some(lost) =
                 self.context.remove_local_topics(&mut image.head, &mut image.body, &part.filters)
@@ -108,7 +114,7 @@ impl SessionInstaller {
             .collect();
         let continued = match self.sessions.find(id) {
             Some(client) => self.merge_replica(&client, image, part),
-            None => self.create_from_snapshot(image, claim, SessionSnapshotSource::Replica(part)),
+            None => self.create_from_snapshot(image, replicated.claim, SessionSnapshotSource::Replica(part)),
         };
         if continued.is_err() && self.sessions.registry().contains(id) {
             return Ok(false);
@@ -119,8 +125,7 @@ impl SessionInstaller {
             state.record.is_from_replica = true;
             drop(state);
             self.sessions.note_adopted(&client);
-            let is_own = of.name == *cluster.context.name_of_node();
-            if !is_own && !cluster.context.has_seen_end_of(&of.name, clock::now()) {
+            if may_still_run {
                 self.correct_unseen_wills(&client, &of.name);
             }
         }

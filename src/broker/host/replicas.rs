@@ -21,7 +21,7 @@ use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::persistence::HeldReplicas;
 use crate::broker::record::PendingWill;
 use crate::broker::retained::value;
-use crate::cluster::host::{MalformedSession, ReplicaHost, ReplicatedSession};
+use crate::cluster::host::{MalformedSession, ReplicaHost, ReplicatedSession, RevivalReason};
 
 impl ClusterHost {
     /// Calls `work` with the broker, if it still exists.
@@ -92,10 +92,10 @@ impl ReplicaHost for ClusterHost {
     fn revive(
         &self,
         replicated: &ReplicatedSession,
-        claim: Stamp,
+        reason: RevivalReason,
         client: &str,
     ) -> Result<bool, MalformedSession> {
-        let revived = self.0.upgrade().ok_or(MalformedSession)?.installer.revive(replicated, claim, client);
+        let revived = self.0.upgrade().ok_or(MalformedSession)?.installer.revive(replicated, reason, client);
         // Remove the session from the replica only after it is installed, so that each saved batch has it in one of the
         // two.
         if revived != Ok(false) {

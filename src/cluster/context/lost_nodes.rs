@@ -1,12 +1,12 @@
 //! Finds and continues the sessions of dead nodes, and reports what is lost with them.
 
 use rumormq_custody::{DiskStateCompleteness, IncarnationEvidence, Verdict};
-use rumormq_gossip::{IncarnationId, Stamp};
+use rumormq_gossip::IncarnationId;
 use rumormq_machine::clock;
 use rumormq_storage::backlog::{BacklogReceiver, BacklogRemovalReason, CountedPublishIds, LossReason};
 
 use super::ClusterContext;
-use crate::cluster::host::ReplicatedSession;
+use crate::cluster::host::{ReplicatedSession, RevivalReason};
 
 impl ClusterContext {
     /// Reports that it is unknown whether messages which a start has acknowledged since `since_ms` are gone. With `client`,
@@ -77,15 +77,15 @@ impl ClusterContext {
         })
     }
 
-    /// Restores a client's session from a replica, under `claim`. Returns whether this node has the session now. An
+    /// Restores a client's session from a replica. Returns whether this node has the session now. An
     /// unreadable session is reported as lost.
     pub(crate) fn restore_session_from_replica(
         &self,
         replicated: &ReplicatedSession,
-        claim: Stamp,
+        reason: RevivalReason,
         client: &str,
     ) -> bool {
-        self.host.revive(replicated, claim, client).unwrap_or_else(|_| {
+        self.host.revive(replicated, reason, client).unwrap_or_else(|_| {
             tracing::warn!(client, "the session is lost, because its replica cannot be used; report it");
             self.blocks().note_messages_removed(
                 BacklogRemovalReason::PossibleLoss(LossReason::Damage),

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 pub use readers::{CatchUpHost, CatchUpReply};
-pub use replicas::{ReplicaHost, ReplicatedSession};
+pub use replicas::{ReplicaHost, ReplicatedSession, RevivalReason};
 use rumormq_access::SessionUser;
 use rumormq_custody::SessionCatchUpRange;
 pub use rumormq_custody::{ClaimPurpose, ClientSessionAwareness, MergedSessionPart, SessionPortion};

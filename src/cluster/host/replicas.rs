@@ -74,7 +74,7 @@ pub trait ReplicaHost {
     /// Returns at most `max` clients whose sessions a replica has.
     fn replicated_clients(&self, replica: ReplicaNumber, max: usize) -> Vec<Box<str>>;
 
-    /// Continues a client's session here with this claim, as if its node had handed it over, or merges it into the
+    /// Continues a client's session here, as if its node had handed it over, or merges it into the
     /// session here. Returns `false` if it stays in the replica, because the session here is on its way to another
     /// node.
     ///
@@ -83,7 +83,7 @@ pub trait ReplicaHost {
     fn revive(
         &self,
         replicated: &ReplicatedSession,
-        claim: Stamp,
+        reason: RevivalReason,
         client: &str,
     ) -> Result<bool, MalformedSession>;
 
@@ -151,4 +151,13 @@ pub trait ReplicaHost {
     /// Drops the messages for shared subscriptions that this node has found on its disk, as far as these live origins
     /// have given them to other members.
     fn drop_restored_shares(&self, origins: &[u64]);
+}
+
+/// The reason why a session continues from a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RevivalReason {
+    /// A node has claimed the session, usually for its client.
+    Claim,
+    /// The keeper takes over all sessions of the replica.
+    Takeover,
 }

@@ -262,8 +262,8 @@ fn long_small_seeds() {
 #[ignore = "slow"]
 fn fixed_small_seeds_have_no_finding() {
     if !run_if_isolated(|seed| judge_small(seed, Seeds::Fixed)) {
-        // Seeds 28 and 86 have known faults in docs/reference/delivery.md.
-        run_seeds((1..=102).filter(|seed| ![28, 86].contains(seed))).assert_widths(0);
+        // These seeds have known faults in docs/reference/delivery.md.
+        run_seeds((1..=104).filter(|seed| ![54, 60, 94, 99].contains(seed))).assert_widths(0);
     }
 }
 

@@ -95,3 +95,24 @@ fn a_starved_node_has_each_subscription_that_was_acknowledged() {
         assert!(subscriber.messages() > 0, "the node was dead all the time");
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_session_that_has_left_a_silent_node_gets_that_nodes_publishes_in_order() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 3, "s", "t");
+        let publisher = script.client(3, "p");
+        script.separate(&[3], &[1, 2], true);
+        publisher.send("t", "0");
+        script.awaits("the verdict", 2 * SOON, |script| script.state(1, 3) == Some(MemberState::Dead));
+        let subscriber = script.connect(1, lasting("s"));
+        script.separate(&[3], &[1, 2], false);
+        for number in 1..2000 {
+            publisher.send("t", &number.to_string());
+            script.nodes.world.run(2);
+        }
+        script.awaits("all messages", 6 * SOON, |_| subscriber.messages() >= 2000);
+        assert_eq!(script.payloads(&subscriber), Vec::from_iter((0..2000).map(|it| it.to_string())));
+    });
+}

@@ -93,8 +93,7 @@ impl Handovers {
     /// round, a move counts only if the previous round saw it, too: otherwise busy clients would let no round be quiet.
     /// Two quiet rounds still prove that earlier moves are over.
     pub(in crate::cluster) fn has_sessions_returning_to(&self, asker: &IncarnationId) -> bool {
-        let mut ids = self.departing();
-        ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *asker));
+        let ids = self.departing_to(asker);
         let mut met = self.moves_at_last_round.lock();
         let former = met.get(&asker.name).filter(|(start, _)| start == asker);
         let is_busy = ids.iter().any(|id| former.is_none_or(|(_, former)| former.contains(id)));

@@ -9,7 +9,7 @@ use rumormq_wire::gossip::SESSION_CLAIMS_SET;
 
 use super::Handovers;
 use super::drain::preferred_node;
-use crate::cluster::host::{ClientSessionAwareness, ReplicatedSession};
+use crate::cluster::host::{ClientSessionAwareness, ReplicatedSession, RevivalReason};
 
 /// A callback that returns whether a replica was compared with the state that its node has found on disk after a
 /// restart.
@@ -75,7 +75,7 @@ impl Handovers {
         let Some(replicated) = self.context.session_replica_of_down_node(client) else { return false };
         let user = || self.context.host.replicated_user(replicated.replica, client);
         self.sets.sessions_discarded_below(client, user) <= replicated.claim
-            && self.context.restore_session_from_replica(&replicated, replicated.claim, client)
+            && self.context.restore_session_from_replica(&replicated, RevivalReason::Claim, client)
     }
 
     /// Returns whether the replica of a client's session may turn out to be obsolete: its node has started again, and

@@ -160,6 +160,13 @@ impl Handovers {
         self.moves().departing()
     }
 
+    /// Returns the clients whose sessions are being handed over to this owner.
+    pub(in crate::cluster) fn departing_to(&self, owner: &IncarnationId) -> Vec<ClientId> {
+        let mut ids = self.departing();
+        ids.retain(|id| self.sets.owner_elsewhere(id).is_some_and(|claim| claim.owner == *owner));
+        ids
+    }
+
     /// Returns a channel that gets a value when this node has delivered all that an origin has sent to it by now. It is
     /// closed without one if that takes long, or the origin cannot be reached.
     pub fn await_publishes_of(&self, origin: IncarnationId) -> oneshot::Receiver<()> {

@@ -17,17 +17,21 @@ use crate::cluster::context::ClusterContext;
 const CATCH_UP_REPLY_BYTES_MAX: usize = 4 << 20;
 
 impl CatchUpReaders {
-    /// Handles a message of the protocol that fetches missed messages. The sender may be this node.
+    /// Handles a message of the protocol that fetches missed messages. The sender may be this node. `is_handing_over`
+    /// says whether this node is handing any session over to the sender.
     pub(in crate::cluster) fn handle_read_message(
         self: &Arc<Self>,
         from: &IncarnationId,
         message: CatchUpMessage,
+        is_handing_over: impl FnOnce() -> bool + Send + 'static,
     ) {
         match message {
             CatchUpMessage::Read(token, read) => {
                 let (readers, asker) = (self.clone(), from.clone());
                 self.spawn_answer_task(from, token, async move {
-                    if let Some(reply) = collect_missed_messages(&readers, &asker, read).await {
+                    if let Some(reply) =
+                        collect_missed_messages(&readers, &asker, read, is_handing_over).await
+                    {
                         let origins = if reply.is_end {
                             reachable_origins_in_site(&readers.context)
                         } else {
@@ -72,7 +76,7 @@ impl CatchUpReaders {
     /// Sends a message of the protocol that fetches missed messages. The receiver may be this node.
     pub(super) fn send_read_message(self: &Arc<Self>, to: &IncarnationId, message: CatchUpMessage) {
         match to.name == *self.context.name_of_node() {
-            true => self.handle_read_message(to, message),
+            true => self.handle_read_message(to, message, || false),
             false => self.context.tell(to, &CustodyMessage::Reading(message)),
         }
     }
@@ -82,14 +86,20 @@ fn reachable_origins_in_site(context: &ClusterContext) -> Vec<u64> {
     context.reachable().iter().filter(|it| !context.is_far(&it.name)).map(origin_id_of).collect()
 }
 
-/// Collects the missed messages that `read` asks for. Returns `None` if the routes of the asking node do not arrive.
+/// Collects the missed messages that `read` asks for. Returns `None` if it is too early, so that the asker repeats it.
 async fn collect_missed_messages(
     readers: &CatchUpReaders,
     asker: &IncarnationId,
     read: CatchUpRequest,
+    is_handing_over: impl FnOnce() -> bool,
 ) -> Option<StreamReadReply<PortableMessage>> {
     let is_origin = read.origin == readers.streams.number();
     if is_origin && !await_routes_of_node(readers, asker, read.routes).await {
+        return None;
+    }
+    // A copy of the session that is still here has this node's earlier publishes, which must be merged first.
+    let was_here = read.streams.iter().any(|it| it.to == readers.context.name_of_node().as_str());
+    if is_origin && was_here && is_handing_over() {
         return None;
     }
     // All publishes below this number are in their streams after the following wait. Later ones are matched with the

@@ -232,7 +232,11 @@ impl Replicas {
             CustodyMessage::WantBlock(name) => self.serve_block(from, name),
             CustodyMessage::BlockLater(name) => self.handle_block_deferred(from, name),
             CustodyMessage::Block(name, bytes) => self.handle_block(from, name, bytes),
-            CustodyMessage::Reading(message) => self.readers.handle_read_message(from, message),
+            CustodyMessage::Reading(message) => {
+                let (handovers, asker) = (self.handovers.clone(), from.clone());
+                self.readers
+                    .handle_read_message(from, message, move || !handovers.departing_to(&asker).is_empty())
+            }
             CustodyMessage::AskRoutes => {
                 let has_all = self.recovery_stage() == RecoveryStage::Done && !self.streams.are_held();
                 self.context

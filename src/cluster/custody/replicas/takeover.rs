@@ -10,6 +10,7 @@ use rumormq_rules::SinkBacklogKeys;
 use rumormq_wire::custody::{CustodyMessage, ReplicaTakeoverNotice};
 
 use super::Replicas;
+use crate::cluster::host::RevivalReason;
 
 /// The maximum number of sessions that are taken in one round.
 const TAKEOVER_SESSIONS_PER_ROUND_MAX: usize = 2000;
@@ -56,7 +57,7 @@ impl Replicas {
                 claim.stamp > replicated.claim
                     || claim.stamp == replicated.claim && claim.owner != replica.head.of
             });
-            if self.context.restore_session_from_replica(&replicated, replicated.claim, &client) {
+            if self.context.restore_session_from_replica(&replicated, RevivalReason::Takeover, &client) {
                 if !is_claimed {
                     let connected =
                         host.connection(&client).map_or(replicated.connected, |(connected, _)| connected);
