@@ -103,6 +103,12 @@ struct SkippedMessages {
     complete_from: u64,
 }
 
+impl SessionStreamPosition {
+    /// The position of a session from a replica in the publishes of that replica's node. Nothing is read after it: the node
+    /// has given those publishes to its own copy of the session, which is merged.
+    pub const UNTIL_MERGE: SessionStreamPosition = SessionStreamPosition { sequence: u64::MAX, from: 0 };
+}
+
 impl SessionCatchUpRange {
     /// Returns whether `claim` marks publishes that the session skipped while reading older ones, and is not a real
     /// claim.
@@ -300,6 +306,22 @@ impl SessionCatchUpPositions {
     /// reply omitted no earlier publish.
     pub fn advance_all_streams_to(&mut self, origin: u64, number: u64) {
         assert!(self.is_applying_catch_up_reply(origin), "an origin vouches only for what was asked for");
+        self.skip_to(origin, number);
+    }
+
+    /// Notes the merge of the copy with this claim. `complete_below` has, for some origins, the number below which that copy
+    /// had all publishes. They count for the origin [whose merge was awaited](SessionStreamPosition::UNTIL_MERGE).
+    pub fn note_merged_copy(&mut self, claim: u64, complete_below: &[(u64, u64)]) {
+        for &(origin, number) in complete_below {
+            let mut positions =
+                self.parts.iter().filter(|it| it.claim == claim).filter_map(|it| it.after.get(&origin));
+            if positions.any(|it| it.sequence == SessionStreamPosition::UNTIL_MERGE.sequence) {
+                self.skip_to(origin, number);
+            }
+        }
+    }
+
+    fn skip_to(&mut self, origin: u64, number: u64) {
         if self.is_behind(origin) {
             self.raise_received_watermark(origin, number);
         }

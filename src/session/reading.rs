@@ -41,6 +41,12 @@ pub struct PortableSessionPositions {
 }
 
 impl PortableSessionPositions {
+    /// Returns the origins in which the session is not behind, each with the number below which it has had all publishes.
+    pub fn complete_below(&self) -> Vec<(u64, u64)> {
+        let is_behind = |origin| self.parts.iter().any(|part| part.after.contains_key(origin));
+        self.had.iter().filter(|(origin, _)| !is_behind(origin)).copied().collect()
+    }
+
     /// Returns whether the session reads an origin, or has read it.
     pub fn knows(&self, origin: u64) -> bool {
         self.had.iter().any(|it| it.0 == origin) || self.parts.iter().any(|it| it.after.contains_key(&origin))

@@ -89,7 +89,7 @@ impl SessionInstaller {
         let may_still_run = !is_own && !cluster.context.has_seen_end_of(&of.name, clock::now());
         // A node that still runs has given newer publishes to its copy of the session. Its later ones wait for the merge.
         if may_still_run && reason == RevivalReason::Claim {
-            part.after.insert(origin_id_of(&of), SessionStreamPosition { sequence: u64::MAX, from: 0 });
+            part.after.insert(origin_id_of(&of), SessionStreamPosition::UNTIL_MERGE);
         }
         if cluster.context.is_far(&of.name) {
             let Some(lost) =

@@ -9,7 +9,7 @@
 //!
 //! Merging the same holding twice changes nothing, so a holder may offer it until it has a receipt.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -25,7 +25,7 @@ use rumormq_storage::backlog::{
 };
 
 use super::SessionInstaller;
-use crate::broker::client::{Client, ClientState, Subscriber};
+use crate::broker::client::{Client, ClientState, Subscriber, with_session_here};
 use crate::broker::context::FlushAndMetricsBatch;
 use crate::broker::record::{
     SessionMergeMetadata, SessionRecord, SessionRecordSnapshot, SessionRecoveryPoint, SessionReplays,
@@ -89,6 +89,11 @@ impl SessionInstaller {
         let has_version = image.ancestry.version.is_known();
         demote_if_unconfirmed(&stale, &mut image.ancestry);
         let (claim, now, filters) = (image.head.claim, batch.now, client.lock().record.unshared_filters());
+        let stale_filters = HashSet::<_>::from_iter(stale.unshared_filters());
+        // A copy that has just come from a disk or replica leaves some publishes to their origins.
+        let has_all = image.ancestry.fresh.is_none() && filters.iter().all(|it| stale_filters.contains(it));
+        let positions = image.body.progress.positions.as_ref().filter(|_| has_all);
+        let complete_below = positions.map(|it| it.complete_below()).unwrap_or_default();
         let routed_by = self.merge_subscriptions(
             client,
             (claim, stale.lineage.began),
@@ -105,6 +110,11 @@ impl SessionInstaller {
             false => self.merge_messages(client, image, routed_by.map(|_| filters), passed, &mut batch),
         };
         if merged.is_ok() {
+            // The names of the merged messages are not in the replica, so after a failover only the positions prevent repeats.
+            with_session_here(client, |state| {
+                state.session.with_positions(|it| it.note_merged_copy(claim, &complete_below));
+                state.note_record_unsaved();
+            });
             self.routing.take_over_exclusive_subscriptions(client, now);
         }
         batch.touch(client);

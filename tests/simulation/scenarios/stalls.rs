@@ -116,3 +116,26 @@ fn a_session_that_has_left_a_silent_node_gets_that_nodes_publishes_in_order() {
         assert_eq!(script.payloads(&subscriber), Vec::from_iter((0..2000).map(|it| it.to_string())));
     });
 }
+
+#[test]
+#[ignore = "slow"]
+fn merged_messages_do_not_repeat_after_a_second_failover() {
+    isolated(|seed| {
+        let script = &mut Script::new(seed, 3, |_| {});
+        leave_session(script, 3, "s", "t");
+        let (publisher, neighbour) = (script.client(3, "p"), script.subscriber(1, "n", "t"));
+        script.separate(&[3], &[1, 2], true);
+        script.awaits("the verdict", 2 * SOON, |script| script.state(1, 3) == Some(MemberState::Dead));
+        let subscriber = script.connect(1, lasting("s"));
+        script.publish(&publisher, "t", "0", false);
+        script.separate(&[3], &[1, 2], false);
+        script.awaits("the merge", 6 * SOON, |_| subscriber.has_got("0") && neighbour.has_got("0"));
+        script.nodes.world.run(200);
+        script.nodes.world.power_off(1);
+        script.connect_within = 2 * SOON;
+        let subscriber = script.connect(2, lasting("s"));
+        script.publish(&publisher, "t", "1", false);
+        script.awaits("the next message", 2 * SOON, |_| subscriber.has_got("1"));
+        assert_eq!(script.payloads(&subscriber), ["1"]);
+    });
+}
