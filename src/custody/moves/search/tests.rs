@@ -102,7 +102,8 @@ fn keepers_answer_for_the_dead() {
 fn a_session_that_its_former_owner_lacks_is_expected_from_all() {
     let mut it = Cluster::new(Known, Some('a'), "c");
     it.search.handle_denial(node('a'));
-    assert_eq!([it.poll(), it.after(HOUR)], [Wait(nodes("bc")), Wait(nodes("c"))]);
+    assert_eq!([it.poll(), it.after(HOUR)], [Wait(nodes("bc")), Wait(nodes("bc"))]);
+    it.search.handle_denial(node('b'));
     it.search.handle_offer(offer('c', 3));
     assert_eq!(it.poll(), Take(offer('c', 3)));
 }
