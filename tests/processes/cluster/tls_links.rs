@@ -325,6 +325,7 @@ fn a_node_with_a_revoked_certificate_loses_its_links() {
     let two = launch("n2", &second).join(one.cluster_addr()).start();
     let three = launch("n3", &stolen).join(one.cluster_addr()).start();
     await_converged(&[&one, &two, &three]);
+    let mut client = subscriber(&two, "c", &["still/here"], Q1);
 
     authority.revoke(&[&stolen]);
     for node in [&one, &two] {
@@ -332,7 +333,6 @@ fn a_node_with_a_revoked_certificate_loses_its_links() {
         awaits("the link ends", PATIENCE, || node.has_logged(&["link ended", "is revoked"]));
     }
     awaits("no other is accepted", PATIENCE, || one.rejected("link_tls") + two.rejected("link_tls") > 0.0);
-    let mut client = subscriber(&two, "c", &["still/here"], Q1);
     time_of_puback(&mut connect(&one, "p"), "still/here", "x");
     assert_eq!(message(&mut client), "x");
     let (code, error) = launch("n4", &stolen).fails();
